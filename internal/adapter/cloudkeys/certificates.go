@@ -16,9 +16,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/google/renameio/v2"
-
 	"mainstay/blueprint"
+	"mainstay/internal/host/hostfs"
 )
 
 // warnBefore is how long before its end the operator's certificate is reported.
@@ -199,11 +198,11 @@ func (n Node) checkExpiry() error {
 // replaceCertificate restores the old file if HAProxy does not load the new one, so that the next
 // call tries again.
 func (n Node) replaceCertificate(ctx context.Context, file string, old, text []byte) error {
-	if err := renameio.WriteFile(n.path(file), text, 0o600); err != nil || n.Root != "" {
+	if err := hostfs.WriteFile(n.path(file), text, 0o600); err != nil || n.Root != "" {
 		return err
 	}
 	if err := ReloadHAProxy(ctx); err != nil {
-		return errors.Join(err, renameio.WriteFile(file, old, 0o600))
+		return errors.Join(err, hostfs.WriteFile(file, old, 0o600))
 	}
 	return nil
 }

@@ -16,9 +16,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/google/renameio/v2"
-
 	"mainstay/blueprint"
+	"mainstay/internal/host/hostfs"
 )
 
 const (
@@ -144,7 +143,7 @@ func installKeys(dir string, have, want map[int]string) error {
 }
 
 func writeKey(path, key string, owner *syscall.Stat_t) error {
-	file, err := renameio.NewPendingFile(path, renameio.WithTempDir(filepath.Dir(path)), renameio.WithStaticPermissions(0o600))
+	file, err := hostfs.Stage(path, 0o600)
 	if err != nil {
 		return err
 	}

@@ -9,8 +9,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/google/renameio/v2"
-
 	"mainstay/internal/adapter/settings"
 	"mainstay/internal/host/hostfs"
 )
@@ -150,7 +148,7 @@ func (h *Host) adopt(ctx context.Context, r *record, a Adoption) error {
 		if err := h.retire(path); err != nil {
 			return err
 		}
-		if err := errors.Join(renameio.Symlink(a.Own, h.Root+path), hostfs.SyncDir(filepath.Dir(h.Root+path))); err != nil {
+		if err := errors.Join(hostfs.Symlink(a.Own, h.Root+path), hostfs.SyncDir(filepath.Dir(h.Root+path))); err != nil {
 			return err
 		}
 	}
@@ -162,7 +160,7 @@ func (h *Host) writeDurably(path string, text []byte, mode fs.FileMode) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
-	if err := renameio.WriteFile(h.Root+path, text, mode, renameio.WithStaticPermissions(mode)); err != nil {
+	if err := hostfs.WriteFileMode(h.Root+path, text, mode); err != nil {
 		return err
 	}
 	return errors.Join(hostfs.SyncDir(dir), hostfs.SyncDir(filepath.Dir(dir)))

@@ -15,8 +15,6 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/google/renameio/v2"
-
 	"mainstay/internal/api/failure"
 	"mainstay/internal/host/hostfs"
 	"mainstay/migration/removal"
@@ -263,7 +261,7 @@ func (h *Host) saveRecord(r *record) error {
 	if err := os.MkdirAll(h.Root+Dir, 0o700); err != nil {
 		return err
 	}
-	if err := renameio.WriteFile(h.Root+recordFile, append(text, '\n'), 0o600); err != nil {
+	if err := hostfs.WriteFile(h.Root+recordFile, append(text, '\n'), 0o600); err != nil {
 		return err
 	}
 	return hostfs.SyncDir(h.Root + Dir)
@@ -290,7 +288,7 @@ func (h *Host) writeFile(r *record, path, text string, mode fs.FileMode) error {
 	if err := h.setAside(r, path); err != nil {
 		return err
 	}
-	return renameio.WriteFile(h.Root+path, []byte(text), mode, renameio.WithStaticPermissions(mode))
+	return hostfs.WriteFileMode(h.Root+path, []byte(text), mode)
 }
 
 // writeLink puts a symbolic link in the place of whatever is at path.
@@ -298,7 +296,7 @@ func (h *Host) writeLink(r *record, path, target string) error {
 	if err := h.setAside(r, path); err != nil {
 		return err
 	}
-	return renameio.Symlink(target, h.Root+path)
+	return hostfs.Symlink(target, h.Root+path)
 }
 
 // restoreFile undoes setAside, writeFile or writeLink.

@@ -10,9 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/google/renameio/v2"
-
 	"mainstay/internal/api/failure"
+	"mainstay/internal/host/hostfs"
 )
 
 const (
@@ -244,7 +243,7 @@ func (h *Host) restoreUnits(ctx context.Context, r *record, enable bool) error {
 		if err := os.MkdirAll(filepath.Dir(h.Root+link), 0o755); err != nil {
 			return err
 		}
-		if err := renameio.Symlink(target, h.Root+link); err != nil {
+		if err := hostfs.Symlink(target, h.Root+link); err != nil {
 			return err
 		}
 	}

@@ -16,8 +16,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/google/renameio/v2"
-
+	"mainstay/internal/host/hostfs"
 	"mainstay/procedure"
 )
 
@@ -91,7 +90,7 @@ func (e *Executor) start(ctx context.Context, dir string, t procedure.Task) erro
 		return err
 	}
 	for _, f := range [][2]string{{"command", t.Command + "\n"}, {"supervisor", supervisor}, {"boot", e.cfg.Boot}} {
-		if err := renameio.WriteFile(filepath.Join(dir, f[0]), []byte(f[1]), 0o600); err != nil {
+		if err := hostfs.WriteFile(filepath.Join(dir, f[0]), []byte(f[1]), 0o600); err != nil {
 			return err
 		}
 	}

@@ -14,9 +14,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/google/renameio/v2"
-
 	"mainstay/cib"
+	"mainstay/internal/host/hostfs"
 )
 
 const (
@@ -104,7 +103,7 @@ func (s Store) Put(x Secret) error {
 	}
 	// The sum first: an agent that comes between finds a mismatch, never a wrong value.
 	for _, f := range [][2]string{{path + signature, cib.Checksum(x.Value)}, {path, string(x.Value)}} {
-		if err := renameio.WriteFile(f[0], []byte(f[1]+"\n"), 0o600); err != nil {
+		if err := hostfs.WriteFile(f[0], []byte(f[1]+"\n"), 0o600); err != nil {
 			return err
 		}
 	}

@@ -12,9 +12,8 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/google/renameio/v2"
-
 	"mainstay/conf"
+	"mainstay/internal/host/hostfs"
 	"mainstay/internal/text/bounded"
 	"mainstay/internal/text/textfile"
 	"mainstay/member"
@@ -114,12 +113,12 @@ func WriteFiles(configFile, keyFile string, config string, key []byte, overwrite
 		err = nil
 	}
 	if len(key) > 0 {
-		err = renameio.WriteFile(keyFile, key, 0o400)
+		err = hostfs.WriteFile(keyFile, key, 0o400)
 	}
 	if err != nil {
 		return fmt.Errorf("write the authentication key: %w", err)
 	}
-	if err := renameio.WriteFile(configFile, []byte(config), 0o644); err != nil {
+	if err := hostfs.WriteFile(configFile, []byte(config), 0o644); err != nil {
 		return fmt.Errorf("write the configuration: %w", err)
 	}
 	return nil

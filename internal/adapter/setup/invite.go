@@ -24,8 +24,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/google/renameio/v2"
-
+	"mainstay/internal/host/hostfs"
 	"mainstay/internal/text/bounded"
 )
 
@@ -105,7 +104,7 @@ func (d *Desk) setDaemonPort(port int) error {
 	if err := os.MkdirAll(d.Dir, 0o700); err != nil {
 		return err
 	}
-	return renameio.WriteFile(d.portFile(), []byte(strconv.Itoa(port)+"\n"), 0o600)
+	return hostfs.WriteFile(d.portFile(), []byte(strconv.Itoa(port)+"\n"), 0o600)
 }
 
 // known tells whether a secret was given out and is still good.
@@ -170,7 +169,7 @@ func (d *Desk) load() ([]invitation, error) {
 func (d *Desk) store(list []invitation) error {
 	text, err := json.Marshal(list)
 	if err == nil {
-		err = renameio.WriteFile(d.file(), text, 0o600)
+		err = hostfs.WriteFile(d.file(), text, 0o600)
 	}
 	if err != nil {
 		return fmt.Errorf("write the invitations: %w", err)
@@ -189,7 +188,7 @@ func (d *Desk) certificate() (tls.Certificate, error) {
 			return tls.Certificate{}, err
 		}
 		if err = os.MkdirAll(d.Dir, 0o700); err == nil {
-			err = renameio.WriteFile(name, text, 0o600)
+			err = hostfs.WriteFile(name, text, 0o600)
 		}
 	}
 	if err != nil {

@@ -12,11 +12,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/google/renameio/v2"
-
 	"mainstay/cib"
 	"mainstay/cib/option"
 	"mainstay/internal/api/client"
+	"mainstay/internal/host/hostfs"
 	"mainstay/internal/text/bounded"
 	"mainstay/ops"
 	"mainstay/ticket"
@@ -217,7 +216,7 @@ func (f *File) Record(_ context.Context, r ticket.Record) error {
 	if err != nil {
 		return err
 	}
-	return renameio.WriteFile(f.Path, text, 0o600)
+	return hostfs.WriteFile(f.Path, text, 0o600)
 }
 
 // Drained implements Place.

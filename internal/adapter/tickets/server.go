@@ -14,9 +14,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/google/renameio/v2"
-
 	"mainstay/internal/api/failure"
+	"mainstay/internal/host/hostfs"
 	"mainstay/ticket"
 	"mainstay/ticket/outlook"
 )
@@ -156,7 +155,7 @@ func (s *Server) tellStatus(self *ticket.Member) error {
 	role := map[bool]string{true: "site", false: "arbitrator"}[self.Site]
 	text := fmt.Sprintf("booth_pid=%d booth_state=started booth_type=%s booth_cfg_name='%s' booth_id=%d booth_addr_string='%s' booth_port=%d\n",
 		os.Getpid(), role, s.conf.Name, self.ID, self.Addr, self.Port)
-	return renameio.WriteFile(s.pidFile, []byte(text), 0o644)
+	return hostfs.WriteFile(s.pidFile, []byte(text), 0o644)
 }
 
 // Take gives the member an input.

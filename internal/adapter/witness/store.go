@@ -22,10 +22,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/google/renameio/v2"
 	"golang.org/x/sys/unix"
 
 	"mainstay/internal/adapter/device"
+	"mainstay/internal/host/hostfs"
 	"mainstay/qdevice"
 )
 
@@ -157,7 +157,7 @@ func (s *Store) writePEM(name string, cert *x509.Certificate, key *ecdsa.Private
 		}
 		b = pem.Block{Type: "PRIVATE KEY", Bytes: der}
 	}
-	return renameio.WriteFile(s.path(name), pem.EncodeToMemory(&b), 0o600)
+	return hostfs.WriteFile(s.path(name), pem.EncodeToMemory(&b), 0o600)
 }
 
 // Certificate is the witness's own, with its fingerprint.
@@ -277,6 +277,9 @@ func (s *Store) Clusters() ([]Known, error) {
 	}
 	var out []Known
 	for _, f := range files {
+		if hostfs.IsStaged(f.Name()) {
+			continue
+		}
 		var k Known
 		if err := s.read(filepath.Join(clustersDir, f.Name()), &k); err != nil {
 			return nil, err
@@ -358,5 +361,5 @@ func (s *Store) write(name string, v any) error {
 	if err != nil {
 		return err
 	}
-	return renameio.WriteFile(s.path(name), append(text, '\n'), 0o600)
+	return hostfs.WriteFile(s.path(name), append(text, '\n'), 0o600)
 }

@@ -11,8 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/google/renameio/v2"
-
+	"mainstay/internal/host/hostfs"
 	"mainstay/ops"
 )
 
@@ -84,7 +83,7 @@ func (r *Registry) Merge(records []Record) error {
 	r.list = slices.DeleteFunc(r.list, r.expired)
 	text, err := json.Marshal(r.list)
 	if err == nil {
-		err = renameio.WriteFile(r.file, text, 0o600)
+		err = hostfs.WriteFile(r.file, text, 0o600)
 	}
 	if err != nil {
 		return fmt.Errorf("write %s: %w", r.file, err)

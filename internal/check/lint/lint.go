@@ -161,6 +161,7 @@ func Rules() []Rule {
 		{"versions", checkVersionComparisons},
 		{"options", checkOptionReaders},
 		{"forecasts", checkSchedulerCallers},
+		{"staging", checkStaging},
 		{"size", checkSize},
 		{"names", checkNames},
 		{"tests", checkTests},

@@ -3,10 +3,10 @@ package openstackcmd
 import (
 	"context"
 
-	"github.com/google/renameio/v2"
 	"github.com/spf13/cobra"
 
 	"mainstay/internal/face"
+	"mainstay/internal/host/hostfs"
 )
 
 func (a *app) openstackExportCompute() *cobra.Command {
@@ -64,7 +64,7 @@ func (a *app) exportCompute(ctx context.Context, file, name, root, output string
 		_, err = a.Stdout.Write(text)
 		return err
 	}
-	if err := renameio.WriteFile(output, text, 0o600, renameio.WithStaticPermissions(0o600)); err != nil {
+	if err := hostfs.WriteFileMode(output, text, 0o600); err != nil {
 		return &face.Failure{Code: face.CantCreate, Err: err}
 	}
 	a.Printf("wrote %s; copy it to %s, run \"mainstay openstack import-compute\" on it there, and delete it\n", output, name)

@@ -7,10 +7,10 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/google/renameio/v2"
 	"github.com/spf13/pflag"
 
 	"mainstay/internal/face"
+	"mainstay/internal/host/hostfs"
 )
 
 const (
@@ -79,13 +79,8 @@ func writeKey(path, source string, size int) error {
 	if info, err := os.Lstat(path); err == nil && !info.Mode().IsRegular() {
 		return fmt.Errorf("%s is not a regular file", path)
 	}
-	f, err := renameio.NewPendingFile(path, renameio.WithStaticPermissions(0o400), renameio.WithTempDir(filepath.Dir(path)))
-	if err != nil {
+	if err := hostfs.WriteFileMode(path, key, 0o400); err != nil {
 		return fmt.Errorf("cannot write %s: %w", path, err)
 	}
-	defer f.Cleanup()
-	if _, err := f.Write(key); err != nil {
-		return err
-	}
-	return f.CloseAtomicallyReplace()
+	return nil
 }

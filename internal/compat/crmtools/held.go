@@ -3,13 +3,13 @@ package crmtools
 import (
 	"cmp"
 	"context"
-	"errors"
 	"os"
 	"path/filepath"
 	"strings"
 	"time"
 
 	"mainstay/internal/face"
+	"mainstay/internal/host/hostfs"
 	"mainstay/internal/pure/fenceloop"
 	"mainstay/ops"
 )
@@ -64,13 +64,5 @@ func refreshHeldCopy(ctx context.Context, env *face.Env, name string) error {
 	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil { // a remote node may lack it
 		return err
 	}
-	file, err := os.CreateTemp(filepath.Dir(name), ".mainstay-held-")
-	if err != nil {
-		return err
-	}
-	_, err = file.Write(root.AppendXML(nil, true))
-	if err = errors.Join(err, file.Close()); err != nil {
-		return errors.Join(err, os.Remove(file.Name()))
-	}
-	return os.Rename(file.Name(), name)
+	return hostfs.WriteFileMode(name, root.AppendXML(nil, true), 0o600)
 }

@@ -8,11 +8,10 @@ import (
 	"os/exec"
 	"slices"
 
-	"github.com/google/renameio/v2"
-
 	"mainstay/cib"
 	"mainstay/internal/api/client"
 	"mainstay/internal/face"
+	"mainstay/internal/host/hostfs"
 )
 
 // shadowOptions are crm_shadow's.
@@ -159,7 +158,7 @@ func (o *shadowOptions) create(ctx context.Context, live *face.Env) error {
 	} else if root, err = live.CIB(ctx); err != nil {
 		return err
 	}
-	if err := renameio.WriteFile(o.path(o.name), root.AppendXML(nil, true), 0o600); err != nil {
+	if err := hostfs.WriteFile(o.path(o.name), root.AppendXML(nil, true), 0o600); err != nil {
 		return refuse(face.CantCreate, "Could not write the shadow instance: %v", err)
 	}
 	o.hint("A new shadow instance was created.  To begin using it")

@@ -17,7 +17,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/google/renameio/v2"
+	"mainstay/internal/host/hostfs"
 )
 
 // Lookup finds the addresses of a host name, as net.Resolver.LookupNetIP does.
@@ -105,7 +105,7 @@ func (c *Cache) store(key string, addrs []netip.Addr) {
 	c.known[key] = slices.Clone(addrs)
 	text, err := json.Marshal(c.known)
 	if err == nil {
-		err = renameio.WriteFile(c.path, text, 0o644, renameio.WithTempDir(filepath.Dir(c.path)))
+		err = hostfs.WriteFile(c.path, text, 0o644)
 	}
 	if err != nil {
 		c.log.Warn("cannot save resolved addresses; a restarted daemon will depend on DNS", "error", err)

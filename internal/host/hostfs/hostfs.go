@@ -1,4 +1,4 @@
-// Package hostfs answers questions about the local file system.
+// Package hostfs answers questions about the local file system, and replaces files atomically.
 package hostfs
 
 import "os"

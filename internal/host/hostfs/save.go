@@ -4,8 +4,6 @@ import (
 	"os"
 	"path/filepath"
 	"syscall"
-
-	"github.com/google/renameio/v2"
 )
 
 // Save writes a file that a user named, whole or not at all: on a full disk the old one
@@ -19,20 +17,15 @@ func Save(path string, data []byte, mode os.FileMode) error {
 	if err == nil && !have.Mode().IsRegular() {
 		return writeTo(path, data)
 	}
-	f, err := renameio.NewPendingFile(path, renameio.WithPermissions(mode), renameio.WithExistingPermissions())
 	if err != nil {
-		return err
+		return WriteFile(path, data, mode)
 	}
-	defer func() { _ = f.Cleanup() }() // after the replacement there is nothing left of it
-	if have != nil {
+	return replace(path, data, have.Mode(), func(f *Staged) error {
 		if st, ok := have.Sys().(*syscall.Stat_t); ok {
 			_ = f.Chown(int(st.Uid), int(st.Gid)) // only root may
 		}
-	}
-	if _, err := f.Write(data); err != nil {
-		return err
-	}
-	return f.CloseAtomicallyReplace()
+		return setMode(f, have.Mode())
+	})
 }
 
 func writeTo(path string, data []byte) error {

@@ -19,9 +19,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/google/renameio/v2"
-
 	"mainstay/engine"
+	"mainstay/internal/host/hostfs"
 	"mainstay/member"
 )
 
@@ -99,7 +98,7 @@ func (s *Syncer) setLineage(l lineage) {
 		text, err := json.Marshal(l)
 		if err == nil {
 			//wait: the queue runs this on another goroutine
-			err = renameio.WriteFile(filepath.Join(s.cfg.StateDir, lineageFile), text, 0o600)
+			err = hostfs.WriteFile(filepath.Join(s.cfg.StateDir, lineageFile), text, 0o600)
 		}
 		if err != nil {
 			s.cfg.Log.Warn("cannot save the history of the configuration file", "error", err)

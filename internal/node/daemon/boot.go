@@ -7,9 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/google/renameio/v2"
-
 	"mainstay/internal/host"
+	"mainstay/internal/host/hostfs"
 	"mainstay/internal/node"
 )
 
@@ -61,8 +60,8 @@ func ranWithoutJournal(runDir string) bool {
 // markBoot says to later daemons of this boot that one ran. One that could not start
 // must not say so: what the cluster remembers of the machine is of an earlier boot.
 func markBoot(cfg Config, boot string) {
-	err := errors.Join(renameio.WriteFile(filepath.Join(cfg.RunDir, bootIDName), []byte(boot), 0o644),
-		renameio.Symlink(bootIDName, filepath.Join(cfg.RunDir, booted)),
+	err := errors.Join(hostfs.WriteFile(filepath.Join(cfg.RunDir, bootIDName), []byte(boot), 0o644),
+		hostfs.Symlink(bootIDName, filepath.Join(cfg.RunDir, booted)),
 		os.RemoveAll(filepath.Join(cfg.RunDir, handoverName)), rememberBoot(cfg.StateDir, boot))
 	if err != nil {
 		cfg.Log.Error("cannot record this boot; a restarted daemon may not restore the operation history", "error", err)

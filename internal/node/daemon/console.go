@@ -17,12 +17,12 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/google/renameio/v2"
 	"golang.org/x/sys/unix"
 
 	"mainstay/internal/adapter/remote"
 	"mainstay/internal/api/access"
 	"mainstay/internal/api/apiserver"
+	"mainstay/internal/host/hostfs"
 	"mainstay/ops"
 )
 
@@ -124,7 +124,7 @@ func lonelyKey(dir string) ([]byte, error) {
 	if key, err = NewKey(); err != nil {
 		return nil, err
 	}
-	return key, renameio.WriteFile(file, key, keyMode)
+	return key, hostfs.WriteFile(file, key, keyMode)
 }
 
 // door is what the API asks about sessions; nil if there is no console.

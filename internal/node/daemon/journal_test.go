@@ -7,8 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/google/renameio/v2"
-
+	"mainstay/internal/host/hostfs"
 	"mainstay/journal"
 )
 
@@ -37,7 +36,7 @@ func TestBootIsRecognized(t *testing.T) {
 		t.Fatalf("same boot: %t, previous: %+v", same, f.Previous())
 	}
 	// After a downgrade, the daemon marks the boot in this way and leaves the journal as it is.
-	if err := renameio.WriteFile(filepath.Join(cfg.RunDir, booted), []byte(boot), 0o644); err != nil || !f.Previous().Legacy {
+	if err := hostfs.WriteFile(filepath.Join(cfg.RunDir, booted), []byte(boot), 0o644); err != nil || !f.Previous().Legacy {
 		t.Errorf("an outdated journal would be restored (%v)", err)
 	}
 	if err := os.RemoveAll(cfg.RunDir); err != nil {

@@ -12,10 +12,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/google/renameio/v2"
 	"golang.org/x/sys/unix"
 
 	"mainstay/internal/api/client"
+	"mainstay/internal/host/hostfs"
 	"mainstay/ops"
 )
 
@@ -41,7 +41,7 @@ func digestKeys(keys [][]byte) (digests []string) {
 func recordKeys(path string, keys [][]byte, log *slog.Logger) {
 	text, err := json.Marshal(keyRecord{os.Getpid(), digestKeys(keys)})
 	if err == nil {
-		err = renameio.WriteFile(path, text, 0o600)
+		err = hostfs.WriteFile(path, text, 0o600)
 	}
 	if err != nil {
 		_ = os.Remove(path) // an outdated record would be believed

@@ -9,9 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/renameio/v2"
-
 	"mainstay/internal/api/client"
+	"mainstay/internal/host/hostfs"
 	"mainstay/ops"
 )
 
@@ -29,7 +28,7 @@ func TestCheckNoticesReplacedKey(t *testing.T) {
 		t.Fatal(err)
 	}
 	install := func(key []byte) {
-		if err := renameio.WriteFile(c.keyFile, key, keyMode); err != nil {
+		if err := hostfs.WriteFile(c.keyFile, key, keyMode); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -9,8 +9,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/google/renameio/v2"
-
 	"mainstay/conf"
 	"mainstay/internal/host/hostfs"
 	"mainstay/internal/text/bounded"
@@ -81,10 +79,10 @@ const keyMode = 0o400
 // writeKey puts a new key in the place of the present one, which is kept beside
 // it, so that a node that ends in between knows both when it is back.
 func writeKey(path string, fresh, present []byte) error {
-	if err := renameio.WriteFile(path+oldSuffix, present, keyMode); err != nil {
+	if err := hostfs.WriteFile(path+oldSuffix, present, keyMode); err != nil {
 		return fmt.Errorf("previous authentication key: %w", err)
 	}
-	if err := renameio.WriteFile(path, fresh, keyMode); err != nil {
+	if err := hostfs.WriteFile(path, fresh, keyMode); err != nil {
 		return fmt.Errorf("cannot write the authentication key: %w", err)
 	}
 	return hostfs.SyncDir(filepath.Dir(path)) // the other nodes are about to drop the old key
@@ -99,7 +97,7 @@ func storeKeys(path string, keys [][]byte) error {
 	case len(keys) > 1:
 		return writeKey(path, keys[0], keys[1])
 	}
-	if err := renameio.WriteFile(path, keys[0], keyMode); err != nil {
+	if err := hostfs.WriteFile(path, keys[0], keyMode); err != nil {
 		return fmt.Errorf("cannot write the authentication key: %w", err)
 	}
 	return forgetOldKey(path)

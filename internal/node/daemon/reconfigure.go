@@ -10,8 +10,6 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/google/renameio/v2"
-
 	"mainstay/conf"
 	"mainstay/engine"
 	"mainstay/internal/adapter/setup"
@@ -97,7 +95,7 @@ const unwritten = "configuration file"
 
 // settle does for a configuration file what may take a while.
 func (c *Cluster) settle(f configFile) {
-	if err := renameio.WriteFile(c.config.configPath(), f.text, 0o644); err != nil {
+	if err := hostfs.WriteFile(c.config.configPath(), f.text, 0o644); err != nil {
 		c.config.Log.Error("cannot save the new configuration file", "error", err, "file", filepath.Base(c.config.ConfigFile))
 		c.host.Inject(engine.RaiseAlarm{Alarm: ops.Alarm{Kind: unwritten, Source: c.static.self,
 			Text: "cannot save the active configuration file: " + err.Error(), Remedy: "free up disk space, then run \"mainstay cluster reload\" on another node"}})
@@ -167,7 +165,7 @@ func (c *Cluster) rewriteFile(ctx context.Context) error {
 			err = storeKeys(key, file.keys) // without it, the node might start unencrypted
 		}
 		if err == nil {
-			err = renameio.WriteFile(path, file.text, mode)
+			err = hostfs.WriteFile(path, file.text, mode)
 		}
 		if err != nil {
 			done <- fmt.Errorf("cannot restore %s: %w", path, err)

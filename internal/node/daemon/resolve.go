@@ -15,9 +15,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/google/renameio/v2"
-
 	"mainstay/conf"
+	"mainstay/internal/host/hostfs"
 	"mainstay/internal/node"
 	"mainstay/reach"
 )
@@ -167,7 +166,7 @@ func WriteHosts(runDir string, hosts node.Hosts) error {
 	if err != nil {
 		return err
 	}
-	return renameio.WriteFile(filepath.Join(runDir, hostsFile), text, 0o644, renameio.WithTempDir(runDir))
+	return hostfs.WriteFile(filepath.Join(runDir, hostsFile), text, 0o644)
 }
 
 // saveHosts records the addresses in use for the next daemon of this boot.

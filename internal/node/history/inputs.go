@@ -11,10 +11,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/google/renameio/v2"
-
 	"mainstay/cib"
 	"mainstay/engine"
+	"mainstay/internal/host/hostfs"
 	"mainstay/internal/node/workqueue"
 	"mainstay/ops"
 )
@@ -133,7 +132,7 @@ func (s *inputs) write(b began, root *cib.Elem) error {
 	if err != nil {
 		return err
 	}
-	return renameio.WriteFile(s.file(b.Coordinator, b.Number), text.Bytes(), 0o640)
+	return hostfs.WriteFile(s.file(b.Coordinator, b.Number), text.Bytes(), 0o640)
 }
 
 // read returns what a transition of another node was planned from, nil if it is not kept.

@@ -6,13 +6,13 @@ import (
 	"errors"
 	"os"
 
-	"github.com/google/renameio/v2"
+	"mainstay/internal/host/hostfs"
 )
 
 // Write appends text to a file without syncing it. If replace is true, it replaces the file atomically.
 func Write(file string, text []byte, replace bool) error {
 	if replace {
-		return renameio.WriteFile(file, text, 0o640)
+		return hostfs.WriteFile(file, text, 0o640)
 	}
 	f, err := os.OpenFile(file, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o640)
 	if err != nil {

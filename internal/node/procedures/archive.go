@@ -8,8 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/google/renameio/v2"
-
+	"mainstay/internal/host/hostfs"
 	"mainstay/ops"
 	"mainstay/procedure"
 )
@@ -33,7 +32,7 @@ func (a *archive) save(p ops.Procedure) error {
 	}
 	text, err := json.MarshalIndent(p, "", "  ")
 	if err == nil {
-		err = renameio.WriteFile(a.path(p.Kind), text, 0o600)
+		err = hostfs.WriteFile(a.path(p.Kind), text, 0o600)
 	}
 	if err == nil && p.Kind == ops.ProcedureDrill {
 		err = a.saveFailures(p)
@@ -56,7 +55,7 @@ func (a *archive) saveFailures(p ops.Procedure) error {
 	if err != nil {
 		return err
 	}
-	return renameio.WriteFile(filepath.Join(a.dir, failuresFile), text, 0o600)
+	return hostfs.WriteFile(filepath.Join(a.dir, failuresFile), text, 0o600)
 }
 
 func (a *archive) loadFailures() (failed []ops.ProcedureStep, err error) {

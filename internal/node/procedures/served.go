@@ -5,8 +5,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/google/renameio/v2"
-
+	"mainstay/internal/host/hostfs"
 	"mainstay/ops"
 	"mainstay/procedure"
 )
@@ -30,5 +29,5 @@ func (a *archive) saveServed(p ops.Procedure) error {
 	if err != nil {
 		return err
 	}
-	return renameio.WriteFile(filepath.Join(a.dir, servedFile), text, 0o600)
+	return hostfs.WriteFile(filepath.Join(a.dir, servedFile), text, 0o600)
 }

@@ -13,9 +13,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/google/renameio/v2"
-
 	"mainstay/blueprint"
+	"mainstay/internal/host/hostfs"
 	"mainstay/procedure"
 )
 
@@ -86,7 +85,7 @@ func (w *Worker) chooseDonor(donor string) error {
 		return nil
 	}
 	text := "# Written by \"mainstay patch\", which deletes it when the node is back.\n[mysqld]\nwsrep_sst_donor = " + donor + ",\n"
-	return renameio.WriteFile(w.donorFile, []byte(text), 0o644, renameio.IgnoreUmask())
+	return hostfs.WriteFileMode(w.donorFile, []byte(text), 0o644)
 }
 
 func (w *Worker) forgetDonor(context.Context, procedure.Work) (procedure.Outcome, error) {

@@ -11,9 +11,8 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/google/renameio/v2"
-
 	"mainstay/galera"
+	"mainstay/internal/host/hostfs"
 )
 
 // Files in a Galera server's data directory.
@@ -136,7 +135,7 @@ func (d *database) writeDataFile(name, text string) error {
 	if err != nil {
 		return err
 	}
-	f, err := renameio.NewPendingFile(d.dataFile(name), renameio.WithTempDir(d.param("datadir")), renameio.WithPermissions(0o660))
+	f, err := hostfs.Stage(d.dataFile(name), 0o660)
 	if err != nil {
 		return fmt.Errorf("write %s: %w", name, err)
 	}

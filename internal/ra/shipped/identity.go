@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"mainstay/blueprint"
+	"mainstay/internal/host/hostfs"
 )
 
 const (
@@ -124,14 +125,5 @@ func writePrivate(file string, content []byte) error {
 	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 		return err
 	}
-	f, err := os.CreateTemp(filepath.Dir(file), filepath.Base(file))
-	if err != nil {
-		return err
-	}
-	defer os.Remove(f.Name())
-	_, err = f.Write(content)
-	if err := errors.Join(err, f.Close()); err != nil {
-		return err
-	}
-	return os.Rename(f.Name(), file)
+	return hostfs.WriteFileMode(file, content, 0o600)
 }

@@ -19,6 +19,7 @@ import (
 	"mainstay/conf"
 	"mainstay/internal/adapter/secret"
 	"mainstay/internal/adapter/tickets"
+	"mainstay/internal/host/hostfs"
 	"mainstay/internal/text/textfile"
 	"mainstay/replica"
 	"mainstay/ticket"
@@ -152,6 +153,7 @@ func (c *collector) addTree(path string) bool {
 	}
 	for _, e := range entries {
 		switch sub := filepath.Join(path, e.Name()); {
+		case hostfs.IsStaged(e.Name()): // incomplete, and about to disappear
 		case e.IsDir():
 			c.addTree(sub)
 		case path != tickets.Dir || filepath.Ext(sub) != ".example": // those belong to booth's package

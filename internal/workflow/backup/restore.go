@@ -13,8 +13,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/google/renameio/v2"
-
 	"mainstay/engine"
 	"mainstay/internal/adapter/settings"
 	"mainstay/internal/host/hostfs"
@@ -163,7 +161,7 @@ func (r *Restore) Apply(now time.Time) (saved string, err error) {
 	if r.Empty() {
 		return "", nil
 	}
-	var staged []*renameio.PendingFile
+	var staged []*hostfs.Staged
 	for _, f := range r.writes {
 		p, err := stageFile(r.layout.Locate(r.layout.Path(f.Name)), f)
 		if err != nil {
@@ -181,7 +179,7 @@ func (r *Restore) Apply(now time.Time) (saved string, err error) {
 	return saved, nil
 }
 
-func (r *Restore) replaceFiles(staged []*renameio.PendingFile, saved string) error {
+func (r *Restore) replaceFiles(staged []*hostfs.Staged, saved string) error {
 	for _, path := range append([]string{r.layout.Config}, r.Displaced...) {
 		from := r.layout.Locate(path)
 		info, err := os.Stat(from)
@@ -257,7 +255,7 @@ func writeFile(path string, f File) error {
 }
 
 // stageFile writes a file beside path, under a temporary name.
-func stageFile(path string, f File) (*renameio.PendingFile, error) {
+func stageFile(path string, f File) (*hostfs.Staged, error) {
 	dir := filepath.Dir(path)
 	if err := os.MkdirAll(filepath.Dir(dir), 0o755); err != nil {
 		return nil, err
@@ -265,7 +263,7 @@ func stageFile(path string, f File) (*renameio.PendingFile, error) {
 	if err := os.MkdirAll(dir, f.DirMode&0o755|0o700); err != nil {
 		return nil, err
 	}
-	p, err := renameio.NewPendingFile(path, renameio.WithTempDir(dir), renameio.WithStaticPermissions(0o600))
+	p, err := hostfs.Stage(path, 0o600)
 	if err != nil {
 		return nil, err
 	}

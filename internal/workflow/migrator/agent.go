@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/google/renameio/v2"
 	"golang.org/x/sys/unix"
 
 	"mainstay/internal/adapter/handover"
@@ -223,11 +222,11 @@ func storeJournal(j *cutover.Journal) error {
 		return err
 	}
 	if j.Snapshot != nil {
-		if err := renameio.WriteFile(handover.Dir+"/cib.xml", []byte(j.Snapshot.String()), 0o600); err != nil {
+		if err := hostfs.WriteFile(handover.Dir+"/cib.xml", []byte(j.Snapshot.String()), 0o600); err != nil {
 			return err
 		}
 	}
-	if err := renameio.WriteFile(JournalFile, append(text, '\n'), 0o600); err != nil {
+	if err := hostfs.WriteFile(JournalFile, append(text, '\n'), 0o600); err != nil {
 		return err
 	}
 	return hostfs.SyncDir(handover.Dir)

@@ -11,8 +11,6 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/google/renameio/v2"
-
 	"mainstay/conf"
 	"mainstay/engine"
 	"mainstay/internal/adapter/handover"
@@ -184,7 +182,7 @@ func editConfig(edit func([]byte) []byte) error {
 	if bytes.Equal(edited, text) {
 		return nil
 	}
-	return errors.Join(renameio.WriteFile(path, edited, 0o644), hostfs.SyncDir(filepath.Dir(path)))
+	return errors.Join(hostfs.WriteFile(path, edited, 0o644), hostfs.SyncDir(filepath.Dir(path)))
 }
 
 // asideDir returns the directory for the former state of the target.
@@ -200,7 +198,7 @@ func resetPacemaker(j *cutover.Journal) error {
 		return err
 	}
 	if old, err := os.ReadFile(pacemakerCIB); err == nil && !hostfs.Exists(aside+"/cib.xml") {
-		if err := renameio.WriteFile(aside+"/cib.xml", old, 0o600); err != nil {
+		if err := hostfs.WriteFile(aside+"/cib.xml", old, 0o600); err != nil {
 			return err
 		}
 	}
@@ -211,7 +209,7 @@ func resetPacemaker(j *cutover.Journal) error {
 	if err := os.RemoveAll(pacemakerCIB + ".sig"); err != nil {
 		return err
 	}
-	if err := renameio.WriteFile(pacemakerCIB, []byte(j.BlankCIB().String()), 0o600); err != nil {
+	if err := hostfs.WriteFile(pacemakerCIB, []byte(j.BlankCIB().String()), 0o600); err != nil {
 		return err
 	}
 	return errors.Join(os.Chown(pacemakerCIB, int(dir.Uid), int(dir.Gid)), hostfs.SyncDir(filepath.Dir(pacemakerCIB)))

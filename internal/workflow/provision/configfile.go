@@ -5,11 +5,10 @@ import (
 	"errors"
 	"io/fs"
 
-	"github.com/google/renameio/v2"
-
 	"mainstay/internal/adapter/setup"
 	"mainstay/internal/api/client"
 	"mainstay/internal/api/failure"
+	"mainstay/internal/host/hostfs"
 	"mainstay/ops"
 )
 
@@ -33,14 +32,14 @@ func (in *Installer) EditConfigWith(ctx context.Context, reload ops.Reload, edit
 	if err != nil {
 		return "", false, failure.Newf(failure.Usage, "%v", err)
 	}
-	if err := renameio.WriteFile(path, after, 0o644); err != nil {
+	if err := hostfs.WriteFile(path, after, 0o644); err != nil {
 		return "", false, failure.Wrap(failure.CannotWrite, err)
 	}
 	if alone {
 		return path, true, nil
 	}
 	if err := in.Client().Tell(ctx, reload); err != nil {
-		return "", false, errors.Join(err, renameio.WriteFile(path, before, 0o644))
+		return "", false, errors.Join(err, hostfs.WriteFile(path, before, 0o644))
 	}
 	return path, false, nil
 }

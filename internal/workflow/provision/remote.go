@@ -12,8 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/google/renameio/v2"
-
 	"mainstay/internal/adapter/remote"
 	"mainstay/internal/adapter/settings"
 	"mainstay/internal/adapter/setup"
@@ -62,7 +60,7 @@ func (in *Installer) JoinRemote(ctx context.Context, token setup.Token, o *Optio
 	if err := os.MkdirAll(filepath.Dir(key), 0o755); err != nil {
 		return failure.Wrap(failure.CannotWrite, err)
 	}
-	if err := renameio.WriteFile(key, j.Key, 0o400); err != nil {
+	if err := hostfs.WriteFile(key, j.Key, 0o400); err != nil {
 		return failure.Wrap(failure.CannotWrite, err)
 	}
 	if err := os.Remove(key + ".old"); err != nil && !errors.Is(err, fs.ErrNotExist) { // of another cluster

@@ -291,7 +291,7 @@ func (r *replacement) handOverHistory() (undo func(), err error) {
 		return nil, fmt.Errorf("cannot save the addresses of the nodelist: %w", err)
 	}
 	path := filepath.Join(r.proof.RunDir, handoverFile)
-	// Unlike renameio, this does not wait for a disk if the directory is on one.
+	// Unlike hostfs.WriteFile, this does not wait for a disk if the directory is on one.
 	if err = os.WriteFile(path+".new", history, 0o600); err == nil {
 		err = os.Rename(path+".new", path)
 	}
