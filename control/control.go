@@ -14,6 +14,7 @@ import (
 	"mainstay/cib"
 	"mainstay/cib/option"
 	"mainstay/graph"
+	"mainstay/internal/pure/switchover"
 	"mainstay/lrm"
 	"mainstay/member"
 	"mainstay/replica"
@@ -196,6 +197,7 @@ type Control struct {
 	ledger     ledger
 	awaited    []awaitedOperation
 	verifying  verification
+	switchover switchover.Guard
 	recovering map[string]bool     // primitives that failed or lost their node, and do not run yet
 	urgency    map[int]lrm.Urgency // of the active graph's actions
 	forecast   Forecast
@@ -354,7 +356,7 @@ func (c *Control) synced(in Synced) {
 	c.noteStartup(in)
 	c.root, c.view = in.CIB, in.View
 	if !in.Me {
-		c.ledger, c.awaited = ledger{}, nil
+		c.ledger, c.awaited, c.switchover = ledger{}, nil, switchover.Guard{}
 		clear(c.recovering)
 		return
 	}
@@ -474,6 +476,9 @@ func (c *Control) adopt(j *job, res *sched.Result) {
 	stale, usable := c.validate(j, res)
 	if !usable {
 		c.trigger = j.trigger
+		return
+	}
+	if c.replanSwitchover(*j, res, restarts) {
 		return
 	}
 	c.recordMaintenance(res.Graph)

@@ -51,6 +51,7 @@ type job struct {
 	unproven       bool
 	trigger        string
 	foreseen       bool
+	constrained    bool          // root has the bans of a switchover
 	began          time.Duration // by Control.clock
 	protectedUntil time.Duration // changes do not cancel it before
 }

@@ -18,6 +18,7 @@ const standstill = "transition loop detected; keeping running resources in place
 // planStandstill repeats a job with a pinned CIB.
 func (c *Control) planStandstill(j job) {
 	j.purpose, j.planner, j.root, j.foreseen = forStandstill, new(sched.Planner), pinned(j.input), false
+	j.constrained = false
 	c.submit(&j)
 }
 

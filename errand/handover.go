@@ -10,7 +10,7 @@ import (
 	"mainstay/cib/resolve"
 	"mainstay/intent"
 	"mainstay/internal/pure/forecast"
-	"mainstay/internal/pure/workload"
+	"mainstay/internal/pure/switchover"
 	"mainstay/status"
 )
 
@@ -34,7 +34,7 @@ func HandoverEdits(root *cib.Elem, change []cib.Edit, now time.Time, limit time.
 	for _, r := range before.Resources {
 		from, to := before.Active(r.ID, status.Promoted), after.Active(r.ID, status.Promoted)
 		if !r.Promotable || len(from) != 1 || len(to) != 1 || from[0] == to[0] ||
-			!slices.Contains(after.Active(r.ID, ""), from[0]) || demotesForReal(r, config) {
+			!slices.Contains(after.Active(r.ID, ""), from[0]) || switchover.DemotesForReal(r, config) {
 			continue
 		}
 		id := handoverBanID + r.ID
@@ -52,14 +52,6 @@ func HasPromotable(root *cib.Elem, now time.Time) bool {
 	return slices.ContainsFunc(resolve.New(root, now).Resources(), func(r *resolve.Resource) bool {
 		return r.Elem().Name() == "master" || r.Elem().Name() == "clone" && option.Promotable.Get(r.Meta())
 	})
-}
-
-func demotesForReal(r *status.Resource, config *resolve.Config) bool {
-	if r.Kind != status.Primitive {
-		return !slices.ContainsFunc(r.Children, func(k *status.Resource) bool { return !demotesForReal(k, config) })
-	}
-	configured := config.Resource(r.BaseID)
-	return configured == nil || workload.DemotesForReal(r.Agent, option.Notify.Get(configured.Meta()))
 }
 
 // awaitsHandover keeps the ban of an old primary until the cluster is at rest, because the scheduler

@@ -6,10 +6,9 @@ import (
 	"time"
 
 	"mainstay/cib"
-	"mainstay/cib/option"
 	"mainstay/cib/resolve"
 	"mainstay/internal/pure/disruption"
-	"mainstay/internal/pure/workload"
+	"mainstay/internal/pure/switchover"
 	"mainstay/ops"
 	"mainstay/status"
 )
@@ -91,10 +90,7 @@ func (v survey) stopFormerPrimaries(moves map[string]string, until time.Time) (b
 }
 
 func (v survey) demotesForReal(clone *status.Resource) bool {
-	notifies := option.Notify.Get(resolve.New(v.root, v.now).Resource(clone.ID).Meta())
-	return !slices.ContainsFunc(listPrimitives(clone), func(r *status.Resource) bool {
-		return !workload.DemotesForReal(r.Agent, notifies)
-	})
+	return switchover.DemotesForReal(clone, resolve.New(v.root, v.now))
 }
 
 func (m *machine) awaitSwitch() {

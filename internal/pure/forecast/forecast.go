@@ -13,6 +13,7 @@ import (
 	"mainstay/control"
 	"mainstay/graph"
 	"mainstay/internal/pure/forecast/dryrun"
+	"mainstay/internal/pure/switchover"
 	"mainstay/replica"
 	"mainstay/sched"
 	"mainstay/status"
@@ -75,7 +76,13 @@ func (f *Forecaster) follow(in sched.Input, plan *sched.Result) *Outcome {
 	}
 	o := &Outcome{before: plan.Status}
 	var previous []*graph.Action
+	var guard switchover.Guard
 	for {
+		if root, unsafe := guard.Constrain(in.CIB, plan.Graph); unsafe {
+			constrained := in
+			constrained.CIB = root
+			plan = f.planner.Schedule(prepare(constrained))
+		}
 		work := plan.Graph.Work()
 		// Some actions leave no trace in a copy, such as a shutdown, and would be planned forever.
 		done := len(work) == 0 || slices.EqualFunc(work, previous, isSameAction) || len(o.Plans) == maxTransitions

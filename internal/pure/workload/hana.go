@@ -5,8 +5,8 @@ func hana() Workload {
 	return Workload{
 		Kind: "hana",
 		Agents: []Agent{
-			{Providers: from("suse", "heartbeat"), Type: "SAPHana"},
-			{Providers: from("suse", "heartbeat"), Type: "SAPHanaController"},
+			{Providers: from("suse", "heartbeat"), Type: "SAPHana", Demotion: DemotionNone},
+			{Providers: from("suse", "heartbeat"), Type: "SAPHanaController", Demotion: DemotionNone},
 		},
 		Processes:      []string{"hdbnameserver", "hdbindexserver"},
 		Properties:     []string{"hana_*"},

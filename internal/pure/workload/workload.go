@@ -73,6 +73,7 @@ const (
 	DemotionUnproven Demotion = iota
 	DemotionReal
 	DemotionByNotification // the notification before it does the work
+	DemotionNone           // the server remains a primary until it is stopped
 )
 
 // Records says when an agent keeps in the configuration which replicas are current.
@@ -129,6 +130,12 @@ func search(agentType string, accepts func(providers []string) bool) (Workload, 
 func DemotesForReal(agent string, notify bool) bool {
 	_, a := Find(agent)
 	return a.Demotion == DemotionReal || a.Demotion == DemotionByNotification && notify
+}
+
+// StaysWritable reports whether agents of a type are known to leave a demoted primary as it is.
+func StaysWritable(agentType string) bool {
+	_, a := FindType(agentType)
+	return a.Demotion == DemotionNone
 }
 
 // Quorum returns how many members must keep running for the service to work, or 0 if the workload
