@@ -39,15 +39,19 @@ grant all on rehearsal.* to rehearsal@'%';
 set global gtid_slave_pos = @@gtid_binlog_pos;
 `
 
+func prepareMariaDB(t *testing.T, g *rig, n string) {
+	g.put(t, n, "/etc/mysql/mariadb.conf.d/99-replication.cnf", mariadbSettings+"server_id = "+n[len("node"):]+"\n")
+	g.put(t, n, "/root/accounts.sql", mariadbAccounts)
+	g.sh(t, n, `install -d -o mysql /run/mysqld /var/log/mysql && { mariadbd --user=mysql >/dev/null 2>&1 & } &&
+			until mariadb -e 'select 1' >/dev/null 2>&1; do sleep 0.5; done && mariadb </root/accounts.sql && mariadb-admin shutdown && wait`)
+}
+
 // TestMariaDB takes examples/mariadb-replication.crm through two failovers while a client writes.
 func TestMariaDB(t *testing.T) {
 	const limit = 5 * time.Minute
 	g := &rig{Room: openIn(t, *dir+"-mariadb", playground.Options{Plain: true}), ctx: t.Context()}
 	for _, n := range g.Nodes() {
-		g.put(t, n, "/etc/mysql/mariadb.conf.d/99-replication.cnf", mariadbSettings+"server_id = "+n[len("node"):]+"\n")
-		g.put(t, n, "/root/accounts.sql", mariadbAccounts)
-		g.sh(t, n, `install -d -o mysql /run/mysqld /var/log/mysql && { mariadbd --user=mysql >/dev/null 2>&1 & } &&
-			until mariadb -e 'select 1' >/dev/null 2>&1; do sleep 0.5; done && mariadb </root/accounts.sql && mariadb-admin shutdown && wait`)
+		prepareMariaDB(t, g, n)
 	}
 	g.loadExample(t, "mariadb-replication.crm")
 	writer, err := g.StartWriter(netip.MustParseAddrPort("10.107.2.242:3306"), 50*time.Millisecond)
