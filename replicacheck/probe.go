@@ -189,6 +189,7 @@ func (x instance) describe(p *Probe, all []instance) bool {
 		return true
 	}
 	c, ok := agent.Check(workload.Instance{Primitive: x.resource.ID, Node: x.node, Params: params, Attributes: attrs,
+		PrimaryAttributes: x.primaryAttributes(all), Properties: cib.OptionsAsWritten(x.root),
 		Promotable: promotable, Promoted: x.role == status.Promoted,
 		Active: x.count(all, ""), Primaries: x.count(all, status.Promoted)})
 	if !ok {
@@ -221,6 +222,15 @@ func (x instance) attributes() map[string]string {
 		}
 	}
 	return x.config.NodeAttributes(cib.New("node").With("id", x.node).With("uname", x.node).With("type", "remote"))
+}
+
+func (x instance) primaryAttributes(all []instance) map[string]string {
+	for _, other := range all {
+		if other.resource == x.resource && other.role == status.Promoted {
+			return other.attributes()
+		}
+	}
+	return nil
 }
 
 // count returns the number of instances of the same primitive in a role, or in any for "".

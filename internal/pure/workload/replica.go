@@ -47,6 +47,8 @@ type Instance struct {
 	Primitive, Node      string
 	Params               Params
 	Attributes           map[string]string // of its node
+	PrimaryAttributes    map[string]string // of the node of a promoted instance, if there is one
+	Properties           map[string]string // of the cluster
 	Promotable, Promoted bool
 	Active, Primaries    int // how many instances of the primitive are active, and promoted
 }

@@ -91,7 +91,7 @@ func All() []Workload { return catalog() }
 
 var catalog = sync.OnceValue(func() []Workload {
 	return []Workload{postgreSQL(), mySQL(), galera(), redis(), rabbitMQ(), drbd(), hana(), db2(), ovn(), colo(),
-		conntrackd(), stateful()}
+		availabilityGroup(), sapInstance(), conntrackd(), stateful()}
 })
 
 // Get returns the record of a kind, which is empty if the kind is unknown.

@@ -12,7 +12,8 @@ func TestRecordsAreComplete(t *testing.T) {
 			if found, _ := Find("ocf:" + a.Providers[0] + ":" + a.Type); found.Kind != w.Kind {
 				t.Errorf("%s belongs to both %s and %s", a.Type, found.Kind, w.Kind)
 			}
-			if a.check != nil && (a.login == nil || a.Timing == Timing{} || len(w.Queries) == 0 || w.interpret == nil ||
+			isQueried := a.check != nil && w.Kind != "hana" // its agents record the state in the CIB
+			if isQueried && (a.login == nil || a.Timing == Timing{} || len(w.Queries) == 0 || w.interpret == nil ||
 				w.client.interpret == nil || len(w.Units(nil)) == 0 || len(w.Processes) == 0) {
 				t.Errorf("the record of %s has a replica check, but lacks another part", a.Type)
 			}
@@ -23,6 +24,7 @@ func TestRecordsAreComplete(t *testing.T) {
 func TestDemotion(t *testing.T) {
 	for agent, want := range map[string][2]bool{
 		"ocf:heartbeat:pgsqlms": {true, true}, "ocf:heartbeat:mariadb": {false, true},
+		"ocf:mssql:ag": {true, true}, "ocf:heartbeat:SAPInstance": {true, true},
 		"ocf:suse:SAPHanaController": {}, "ocf:site:pgsqlms": {}, "systemd:redis": {},
 	} {
 		if got := [2]bool{DemotesForReal(agent, false), DemotesForReal(agent, true)}; got != want {
