@@ -184,7 +184,7 @@ func (r *Replica) configured(root *cib.Elem) (*cib.Elem, bool) {
 	conf = change(conf, "crm_config", "", func(cc *cib.Elem) *cib.Elem {
 		for _, p := range [][2]string{
 			{"dc-version", r.release(root)},
-			{"cluster-infrastructure", "mainstay"},
+			{"cluster-infrastructure", r.chooseStack(root)},
 			{"cluster-name", r.cfg.ClusterName},
 		} {
 			if p[1] != "" {
@@ -207,11 +207,24 @@ func (r *Replica) release(root *cib.Elem) string {
 	for _, m := range r.view.Members {
 		told = append(told, r.heads[m].Software)
 	}
-	if slices.Min(told) == slices.Max(told) && len(told) >= len(r.heads[r.coordinator].Nodes) {
+	if slices.Min(told) == slices.Max(told) && r.hasAllNodes() {
 		return told[0]
 	}
 	return cib.StoredProperty(root, "dc-version", slices.Max(told))
 }
+
+// chooseStack returns the value of cluster-infrastructure. Agents such as SAPHana list their peers only on
+// a stack that they know. Older members always write their own value, so it stays until none can be left:
+// otherwise an upgraded node would change the configuration whenever it is alone.
+func (r *Replica) chooseStack(root *cib.Elem) string {
+	const former = "mainstay"
+	if !r.caps.CorosyncStack || !r.hasAllNodes() && cib.StoredProperty(root, "cluster-infrastructure", "") == former {
+		return former
+	}
+	return "corosync"
+}
+
+func (r *Replica) hasAllNodes() bool { return len(r.view.Members) >= len(r.heads[r.coordinator].Nodes) }
 
 // bootstrapSet is where the cluster writes its own properties.
 const bootstrapSet = cib.BootstrapSet

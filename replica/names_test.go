@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"mainstay/cib"
+	"mainstay/member"
 )
 
 // A configuration of another cluster that is loaded does not rename the members, and
@@ -58,7 +59,7 @@ func TestClusterKeepsItsOwnProperties(t *testing.T) {
 	w.view(true, 1, 2)
 	was := cib.Property(w.nodes[1].r.Root(), "cluster-infrastructure", "")
 	edit := WireEdit{Op: cib.OpReplace, Scope: "crm_config", XML: `<crm_config><cluster_property_set id="theirs">
-		<nvpair id="t-1" name="cluster-infrastructure" value="corosync"/><nvpair id="t-2" name="batch-limit" value="7"/></cluster_property_set></crm_config>`}
+		<nvpair id="t-1" name="cluster-infrastructure" value="openais"/><nvpair id="t-2" name="batch-limit" value="7"/></cluster_property_set></crm_config>`}
 	if a := w.submit(1, Update{Edits: []WireEdit{edit}}); a.Err != nil {
 		t.Fatal(a.Err)
 	}
@@ -106,4 +107,23 @@ func TestNodeWithoutAName(t *testing.T) {
 	if ns := root.Child("status").ChildID("node_state", "3"); ns != nil {
 		t.Errorf("nobody has seen it, but it is taken for down: %s", ns)
 	}
+}
+
+func TestStackIsCorosyncOnceAllNodesAreUpgraded(t *testing.T) {
+	w := newWorld(t, 3)
+	check := func(when, want string, members ...member.NodeID) {
+		t.Helper()
+		w.view(true, members...)
+		w.equal(members...)
+		if got := cib.Property(w.nodes[1].r.Root(), "cluster-infrastructure", ""); got != want {
+			t.Errorf("%s: got %q, want %q", when, got, want)
+		}
+	}
+	check("in a new cluster", "corosync", 1, 2)
+	w.nodes[3].r.cfg.Features = 12
+	check("with an older member", "mainstay", 1, 2, 3)
+	check("while it is away", "mainstay", 1, 2)
+	w.nodes[3].r.cfg.Features = Features
+	check("after its upgrade", "corosync", 1, 2, 3)
+	check("after it has left again", "corosync", 1, 2)
 }

@@ -12,7 +12,8 @@ import (
 func TestFeatureSet(t *testing.T) {
 	const doc = `<cib crm_feature_set="3.20.0" have-quorum="1"><configuration><crm_config><cluster_property_set id="c"><nvpair id="i" name="cluster-infrastructure" value="STACK"/></cluster_property_set></crm_config>` +
 		`<nodes><node id="1" uname="alpha"/></nodes><resources/><constraints/></configuration><status><node_state id="1" uname="alpha" in_ccm="true" crmd="online" join="member" expected="member"/></status></cib>`
-	for stack, want := range map[string]string{"mainstay": "3.20.0", "corosync": ""} {
+	const current = `corosync"/><nvpair id="v" name="dc-version" value="2.1.5-mainstay-0.2.0`
+	for stack, want := range map[string]string{"mainstay": "3.20.0", current: "3.20.0", "corosync": ""} {
 		root, err := cib.Parse([]byte(strings.Replace(doc, "STACK", stack, 1)))
 		if err != nil {
 			t.Fatal(err)

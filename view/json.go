@@ -173,7 +173,7 @@ func JSON(f *Frame) string {
 	s := newScreen(f, Options{})
 	c := f.Cluster
 	doc := jsonDoc{Version: JSONVersion, Time: f.Now, Cluster: jsonCluster{
-		Name: c.Name, Stack: c.Stack, Coordinator: c.DC, Quorate: c.Quorate, LastChange: c.LastChange, LastChangeUser: c.LastChangeUser,
+		Name: c.Name, Stack: nameStack(c), Coordinator: c.DC, Quorate: c.Quorate, LastChange: c.LastChange, LastChangeUser: c.LastChangeUser,
 		LastChangeTool: c.LastChangeTool, LastChangeNode: c.LastChangeNode, Maintenance: c.Maintenance, StopAll: c.StopAll,
 		Fencing: c.FencingEnabled, Symmetric: c.Symmetric, NoQuorumPolicy: c.NoQuorumPolicy, NodesConfigured: c.NodesConfigured,
 		Instances: c.Instances, Disabled: c.Disabled, Blocked: c.Blocked,
@@ -266,4 +266,12 @@ func (s *screen) moment(sec int64) *time.Time {
 	}
 	t := time.Unix(sec, 0).In(s.location())
 	return &t
+}
+
+// nameStack names the real cluster manager, which the compatible formats cannot.
+func nameStack(c *status.Cluster) string {
+	if status.IsMainstay(c.Stack, c.DCVersion) {
+		return "mainstay"
+	}
+	return c.Stack
 }

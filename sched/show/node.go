@@ -13,10 +13,14 @@ import (
 // featureSetOf is the feature set that a node tells by an attribute. Members of a
 // Mainstay cluster tell none: they all speak that of the document.
 func (p *Display) featureSetOf(n *model.Node) string {
-	if n.FeatureSet == "" && n.Kind == status.Member && option.ClusterInfrastructure.Get(p.Options.Raw) == "mainstay" {
+	if n.FeatureSet == "" && n.Kind == status.Member && p.isMainstay() {
 		return p.Root.Get("crm_feature_set")
 	}
 	return n.FeatureSet
+}
+
+func (p *Display) isMainstay() bool {
+	return status.IsMainstay(option.ClusterInfrastructure.Get(p.Options.Raw), option.DCVersion.Get(p.Options.Raw))
 }
 
 func (p *Display) nodeStatus(n *model.Node) status.Node {

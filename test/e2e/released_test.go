@@ -139,7 +139,9 @@ func startFromFiles(t *testing.T, release string, install func(b bare, node stri
 			t.Fatal(err)
 		}
 	}
-	want := configurationLines(t, readReleased(t, release, "answered.xml"))
+	const stack = `name="cluster-infrastructure" value=`
+	answered := string(readReleased(t, release, "answered.xml"))
+	want := configurationLines(t, []byte(strings.Replace(answered, stack+`"mainstay"`, stack+`"corosync"`, 1)))
 	for _, n := range b.Nodes() {
 		b.await(n, "all members", members(3, true))
 		if got := configurationLines(t, []byte(b.run(n, "", "cibadmin", "-Q"))); !slices.Equal(got, want) {

@@ -132,9 +132,10 @@ func (g *upgradeRig) upgradeAll(t *testing.T, b olderBuild) {
 	}
 }
 
-// configurationOn returns a node's configuration, without the version that each DC records.
+// configurationOn returns a node's configuration, without the properties that depend on the release.
 func (g *upgradeRig) configurationOn(t *testing.T, node string) string {
-	return g.sh(t, node, `/run/mainstay/tools/cibadmin --query --scope configuration | grep -v 'name="dc-version"'`)
+	return g.sh(t, node, `/run/mainstay/tools/cibadmin --query --scope configuration |
+grep -vE 'name="(dc-version|cluster-infrastructure)"'`)
 }
 
 func (g *upgradeRig) checkConfiguration(t *testing.T, want string) {
