@@ -51,7 +51,8 @@ func (r *Room) Bring(ctx context.Context) error {
 	if r.opts.Payload[0] != programPath {
 		return nil
 	}
-	if err := r.WaitFor(ctx, r.patience(formTimeout), "all nodes to come online", func(s *ops.Status) bool { return online(s) == len(r.machines)-r.opts.Computes }); err != nil {
+	formed := func(s *ops.Status) bool { return online(s) == r.opts.countMembers() }
+	if err := r.WaitFor(ctx, r.patience(formTimeout), "all nodes to come online", formed); err != nil {
 		return errors.Join(err, r.lastWords())
 	}
 	r.step("cluster", "all nodes are online and quorate")

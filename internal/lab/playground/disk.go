@@ -48,7 +48,7 @@ type factNode struct {
 }
 
 func factsOf(o Options) facts {
-	f := facts{TokenMS: o.Token.Milliseconds(), Corosync: o.Engine == engineCorosync, TwoNode: o.Nodes-o.Computes == 2}
+	f := facts{TokenMS: o.Token.Milliseconds(), Corosync: o.Engine == engineCorosync, TwoNode: o.countMembers() == 2}
 	for i := 1; i <= o.Nodes; i++ {
 		n := factNode{ID: i, Name: nodeName(i)}
 		for _, net := range Networks() {
@@ -74,7 +74,7 @@ func fill(name, text string, f any) (string, error) {
 func nodeFiles(o Options, number int, key string) ([]file, error) {
 	f := factsOf(o)
 	members := f
-	members.Nodes = f.Nodes[:o.Nodes-o.Computes]
+	members.Nodes = f.Nodes[:o.countMembers()]
 	conf, err := fill("cluster.conf", clusterConf, members)
 	if err != nil {
 		return nil, err

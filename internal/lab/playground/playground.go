@@ -39,6 +39,7 @@ type Options struct {
 	Systemd bool          // each node has a systemd of its own, which runs the daemon as its installed unit
 	States  string        // holds a directory named after each node, for its daemon's state; "": that is on the node's disk
 	Root    string        // root file system that the nodes overlay, which implies Plain; "" is the host's
+	Remotes int           // the last so many nodes run the daemon of a remote node; requires Systemd
 
 	Scenario string // what the nodes run: "" for Config or Text, ScenarioOpenStack or ScenarioDRBD
 	Full     bool   // ScenarioOpenStack has compute, networks and volumes, too
@@ -53,6 +54,9 @@ type Options struct {
 
 	Machines bool // each node has a kernel of its own, in QEMU; see package whole
 }
+
+// countMembers returns how many nodes are not remote nodes.
+func (o Options) countMembers() int { return o.Nodes - o.Computes - o.Remotes }
 
 // Engines, and where the installed one is.
 const (

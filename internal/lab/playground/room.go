@@ -31,7 +31,7 @@ type Room struct {
 
 	mu     sync.Mutex
 	faults faults
-	cuts   int // how often a fence agent cut a machine's power
+	cuts   []Fencing
 	closed bool
 	over   chan struct{} // closed when somebody asked the room to end
 	asked  bool          // over is closed
@@ -178,7 +178,7 @@ func (r *Room) plan(number int, lower []string, key string) (plan, error) {
 	if r.opts.Systemd {
 		p.addSystemd(r.base.path("bin", "mainstay"))
 	}
-	if number > r.opts.Nodes-r.opts.Computes {
+	if number > r.opts.countMembers() {
 		p.makeRemote()
 	}
 	return p, nil
@@ -350,10 +350,19 @@ func (r *Room) FailFencing(next int, delay time.Duration) {
 }
 
 // Cuts tells how often fence agents have cut a machine's power.
-func (r *Room) Cuts() int {
+func (r *Room) Cuts() int { return len(r.ListFencings()) }
+
+// Fencing records that a fence agent cut a node's power.
+type Fencing struct {
+	Node string
+	At   time.Time
+}
+
+// ListFencings returns the log of the power switch.
+func (r *Room) ListFencings() []Fencing {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.cuts
+	return slices.Clone(r.cuts)
 }
 
 // leave asks whoever owns the room to Close it.

@@ -168,7 +168,7 @@ func (r *Room) press(verb, node string) (string, error) {
 	r.step("switch", "%s %s", verb, node)
 	if verb != "on" {
 		r.mu.Lock()
-		r.cuts++
+		r.cuts = append(r.cuts, Fencing{node, time.Now()})
 		r.mu.Unlock()
 	}
 	switch verb {
