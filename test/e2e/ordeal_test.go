@@ -9,35 +9,116 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"os/exec"
 	"path/filepath"
-	"slices"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
 
 	"golang.org/x/sys/unix"
 
+	"mainstay/internal/check/chaos"
 	"mainstay/internal/lab/playground"
 )
 
 var (
-	ordealFor  = flag.Duration("ordeal", 0, "how long TestOrdeal goes on; 0: one round")
-	ordealSeed = flag.Uint64("seed", 0, "what TestOrdeal draws its faults from; 0: the time")
+	ordealFor     = flag.Duration("ordeal", 0, "how long TestOrdeal starts new rounds; 0: one seed")
+	ordealSeed    = flag.Uint64("seed", 0, "first seed of TestOrdeal; 0: a random one")
+	ordealRounds  = flag.Int("ordeal-rounds", 8, "rounds of TestOrdeal for each seed")
+	ordealSetup   = flag.String("ordeal-setup", "", "run only the seeds whose CLUSTER/WORKLOAD matches this pattern")
+	ordealReplay  = flag.String("ordeal-replay", "", "script that TestOrdeal runs instead of seeds")
+	ordealPackage = flag.String("ordeal-package", "", "Debian package for TestOrdeal (default: one of -program)")
 )
 
-// ordeal is a cluster whose nodes have systemd, and a small disk each for the daemon's state.
+// ordeal is a cluster that executes a script of package chaos.
 type ordeal struct {
 	*rig
-	disks string   // a file system for each node is mounted below
-	acked []string // properties whose setting was acknowledged in this round, as XML has them
+	setup    chaos.Setup
+	recipe   ordealRecipe
+	disks    string // a small file system for each daemon's state is mounted below
+	reports  string // directory for timelines and replay scripts
+	client   *ordealClient
+	observer *ordealObserver
 }
 
-func newOrdeal(t *testing.T) *ordeal {
+// TestOrdeal is the chaos test. Each seed draws a cluster, a workload, an operator's tasks and the
+// faults that overlap them.
+func TestOrdeal(t *testing.T) {
+	deb := *ordealPackage
+	if deb == "" {
+		deb = runOnHost(t, "../../packaging/deb/build", build(t), "v99.0", t.TempDir())
+	}
+	if *ordealReplay != "" {
+		script := readOrdealScript(t, *ordealReplay)
+		openOrdeal(t, script.Setup, deb).play(t, script, func() bool { return true })
+		return
+	}
+	seed, begin := *ordealSeed, time.Now()
+	if seed == 0 {
+		seed = rand.Uint64N(1e9)
+	}
+	hasTime := func() bool { return time.Since(begin) < *ordealFor }
+	for first := true; first || hasTime(); first, seed = false, seed+1 {
+		var script chaos.Script
+		seed, script = drawOrdealScript(t, seed)
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Logf("seed %d: %s", seed, script.Setup)
+			openOrdeal(t, script.Setup, deb).play(t, script, func() bool { return *ordealFor == 0 || hasTime() })
+		})
+	}
+	t.Logf("%.1f minutes of chaos", time.Since(begin).Minutes())
+}
+
+func readOrdealScript(t *testing.T, file string) chaos.Script {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	script, err := chaos.Parse(string(text))
+	if err != nil {
+		t.Fatalf("%s: %v", file, err)
+	}
+	if script.Cluster.Name == "" || len(script.Rounds) == 0 {
+		t.Fatalf("%s needs a setup and a round", file)
+	}
+	return script
+}
+
+// drawOrdealScript returns the next seed that has a wanted setup.
+func drawOrdealScript(t *testing.T, from uint64) (uint64, chaos.Script) {
+	for seed := from; seed < from+2000; seed++ {
+		script, err := chaos.Draw(seed, *ordealRounds)
+		wanted, patternErr := regexp.MatchString(*ordealSetup, script.Setup.String())
+		if err := errors.Join(err, patternErr); err != nil {
+			t.Fatal(err)
+		}
+		if wanted {
+			return seed, script
+		}
+	}
+	t.Fatalf("no setup matches %q", *ordealSetup)
+	return 0, chaos.Script{}
+}
+
+func runOnHost(t *testing.T, args ...string) string {
 	t.Helper()
+	var stderr strings.Builder
+	cmd := exec.Command(args[0], args[1:]...)
+	cmd.Stderr = &stderr
+	out, err := cmd.Output()
+	if err != nil {
+		t.Fatalf("%v: %v\n%s", args, err, &stderr)
+	}
+	return strings.TrimSpace(string(out))
+}
+
+func mountStateDisks(t *testing.T, nodes int) string {
 	disks := t.TempDir()
-	for i := range playground.DefaultNodes {
+	for i := range nodes {
 		disk := filepath.Join(disks, fmt.Sprint("node", i+1))
-		if err := errors.Join(os.Mkdir(disk, 0o755), unix.Mount("none", disk, "tmpfs", 0, "size=128m,mode=750")); err != nil {
+		err := errors.Join(os.Mkdir(disk, 0o755), unix.Mount("none", disk, "tmpfs", 0, "size=128m,mode=750"))
+		if err != nil {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() {
@@ -46,148 +127,107 @@ func newOrdeal(t *testing.T) *ordeal {
 			}
 		})
 	}
-	return &ordeal{rig: newRig(t, playground.Options{Systemd: true, States: disks}, 30*time.Millisecond), disks: disks}
+	return disks
 }
 
-// TestOrdeal has faults befall the nodes that nobody has thought of together, round after
-// round: several at a time, drawn by a seed. When they are mended the cluster comes to rest,
-// and the laws are checked from outside.
-func TestOrdeal(t *testing.T) {
-	seed := *ordealSeed
-	if seed == 0 {
-		seed = uint64(time.Now().Unix())
-	}
-	t.Logf("seed %d", seed)
-	g := newOrdeal(t)
-	g.tryClock(t)
-	begin := time.Now()
-	for round := uint64(1); round == 1 || time.Since(begin) < *ordealFor; round++ {
-		rng := rand.New(rand.NewPCG(seed, round))
-		story := g.round(t, drawBlows(rng, g.Nodes()))
-		story += g.harmlessStall(t, rng)
-		t.Logf("round %d, %.0f s:\n%s", round, time.Since(begin).Seconds(), story)
-		if t.Failed() {
-			t.Fatalf("seed %d, round %d broke a law; again: make ordeal SEED=%d", seed, round, seed)
-		}
-	}
-	for _, n := range g.Nodes() {
-		g.eventually(t, 3*time.Minute, "all alarms end on "+n, func() bool {
-			s, err := g.StatusOf(g.ctx, n)
-			return err == nil && len(s.Node.Alarms) == 0
-		})
-	}
-}
-
-// harmlessStall checks invariant 11 on the idle cluster. A quarter of the tolerance is left for
-// the time that this process needs to end the stall.
-func (g *ordeal) harmlessStall(t *testing.T, rng *rand.Rand) (story string) {
-	t.Helper()
-	node, network := oneOf(rng, g.Nodes()...), rng.IntN(2) == 0
-	length := time.Duration(rng.Int64N(int64(g.look(t).Node.StallTolerance * 3 / 4))).Round(time.Millisecond)
-	g.stall(t, node, network, length)
-	return fmt.Sprintf("            %s stalls for %v (network: %v)\n", node, length, network)
-}
-
-// tryClock fails if the daemons do not feel the steps of their clocks.
-func (g *ordeal) tryClock(t *testing.T) {
-	t.Helper()
-	for _, n := range g.Nodes() {
-		g.run(t, n, "ln", "-s", "1h", skewLink)
-	}
-	g.cluster(t, time.Minute, "a clock to jump (the program needs the build tag skew)", alarm("clock jump", true))
-	for _, n := range g.Nodes() {
-		g.run(t, n, "rm", skewLink)
-	}
-}
-
-// round lets blows fall, mends all, and looks at the laws; it returns what happened when.
-func (g *ordeal) round(t *testing.T, blows []blow) (story string) {
-	t.Helper()
-	type moment struct {
-		at    time.Duration
-		what  string
-		do    deed
-		mends bool
-	}
-	var todo []moment
-	for _, b := range blows {
-		todo = append(todo, moment{b.after, b.what, b.do, false})
-		if b.mend != nil {
-			todo = append(todo, moment{b.after + b.long, "mended: " + b.what, b.mend, true})
-		}
-	}
-	slices.SortStableFunc(todo, func(a, b moment) int { return int(a.at - b.at) })
-	defer func() {
-		if t.Failed() {
-			t.Log(story)
-		}
-	}()
-	begin := time.Now()
-	var again []deed
-	for _, m := range todo {
-		select {
-		case <-time.After(time.Until(begin.Add(m.at))):
-		case <-g.ctx.Done():
-			t.Fatal(g.ctx.Err())
-		}
-		story += fmt.Sprintf("%8.3f s  %s", time.Since(begin).Seconds(), m.what)
-		if err := m.do(t, g); err != nil { // on a node that is off, say
-			story += fmt.Sprintf(" (%v)", err)
-			if m.mends {
-				again = append(again, m.do)
-			}
-		}
-		story += "\n"
-	}
-	for _, mend := range again { // the node may have been frozen
-		_ = mend(t, g) // or it has booted since, and there is nothing to mend
-	}
-	g.mend(t)
-	g.mainstay(t, "resource", "cleanup")
-	g.rows(t, time.Now()) // what was killed last is missed by the next monitor only
-	g.cluster(t, 2*time.Minute, "rest", g.rested)
-	g.laws(t, begin)
-	g.oneHistory(t)
-	return story + fmt.Sprintf("%8.3f s  at rest\n", time.Since(begin).Seconds())
-}
-
-// mend ends what the blows left behind, and waits until all nodes are members that stay.
-func (g *ordeal) mend(t *testing.T) {
-	t.Helper()
-	g.FailFencing(0, 0)
-	if err := errors.Join(g.Heal(""), g.PowerOn()); err != nil {
-		t.Fatal(err)
-	}
-	for _, n := range g.Nodes() {
-		g.eventually(t, 3*time.Minute, "systemd runs the daemon of "+n, func() bool {
-			// A node that shuts down refuses this.
-			return g.quietly(n, "systemctl", "start", "mainstay") == nil
-		})
-	}
-	g.cluster(t, 2*time.Minute, "all members to be back", members(len(g.Nodes()), true))
-}
-
-// oneHistory checks that all nodes come to have the same CIB, with all that was acknowledged.
-func (g *ordeal) oneHistory(t *testing.T) {
-	t.Helper()
-	var copies []string
-	g.eventually(t, time.Minute, "law 4: all nodes have the same CIB", func() bool {
-		copies = nil
-		for _, n := range g.Nodes() {
-			text, err := g.Exec(g.ctx, n, "cibadmin", "--query")
-			if err != nil {
-				return false
-			}
-			copies = append(copies, string(text))
-		}
-		return len(slices.Compact(copies)) == 1
+// openOrdeal installs a package on new nodes, and starts the workload and its client. The process ID
+// in the directory's name lets several runs share a host.
+func openOrdeal(t *testing.T, setup chaos.Setup, deb string) *ordeal {
+	nodes, unpacked := setup.Cluster.Members+setup.Cluster.Remotes, t.TempDir()
+	runOnHost(t, "dpkg-deb", "--extract", deb, unpacked)
+	g := &ordeal{setup: setup, recipe: findOrdealRecipe(t, setup), disks: mountStateDisks(t, nodes)}
+	g.rig = &rig{ctx: t.Context(), patience: recoveryLimit}
+	g.Room = openIn(t, fmt.Sprint(*dir, "-ordeal-", os.Getpid()), playground.Options{
+		Nodes: nodes, Remotes: setup.Cluster.Remotes, Plain: true, Systemd: true, States: g.disks,
+		Binary: unpacked + "/usr/sbin/mainstay",
 	})
-	for _, pair := range g.acked {
-		if !strings.Contains(copies[0], pair) {
-			t.Errorf("law 5: %s was acknowledged and is gone", pair)
+	g.reports = filepath.Join(os.TempDir(), "mainstay-e2e-logs", t.Name(), filepath.Base(g.Dir()))
+	runOnHost(t, "cp", deb, g.Dir()+"/san/mainstay.deb")
+	g.mainstay(t, "cluster", "tolerance", chaos.StallTolerance.String())
+	for _, n := range g.Nodes() {
+		g.sh(t, n, "DEBIAN_FRONTEND=noninteractive dpkg --force-unsafe-io --no-triggers -i /srv/san/mainstay.deb")
+		prepareStack(t, g.rig, n)
+	}
+	if *ordealPackage == "" {
+		g.tryClock(t)
+	}
+	if setup.Cluster.Witness {
+		joinWitness(t, g.rig, "ffsplit", g.Dir()+"/san/witness")
+	}
+	g.startWorkload(t)
+	return g
+}
+
+func (g *ordeal) listMembers() []string { return g.Nodes()[:g.setup.Cluster.Members] }
+
+// tryClock fails if the daemons do not notice the steps of their clocks.
+func (g *ordeal) tryClock(t *testing.T) {
+	g.run(t, "node1", "ln", "-s", "1h", "/run/skew")
+	g.cluster(t, time.Minute, "a clock to jump (the program needs the build tag skew)", alarm("clock jump", true))
+	g.run(t, "node1", "rm", "/run/skew")
+}
+
+// play goes on after a violation, as long as the cluster recovers.
+func (g *ordeal) play(t *testing.T, script chaos.Script, hasTime func() bool) {
+	for i, round := range script.Rounds {
+		if i > 0 && !hasTime() {
+			break
+		}
+		r := g.beginRound(t, round)
+		r.executeSteps()
+		err := r.recoverCluster()
+		record := r.finish()
+		violations := record.Judge()
+		if err != nil {
+			violations = append(violations, fmt.Sprintf("no recovery: %v\n%s", err, g.describe()))
+		}
+		g.report(t, i+1, record, violations)
+		if err != nil {
+			return
 		}
 	}
-	g.acked = nil
+	if err := g.await(3*time.Minute, g.checkNoAlarms); err != nil {
+		t.Errorf("lasting alarm: %v", err)
+	}
+}
+
+// report saves the timeline of every round, because a failure may have its cause in an earlier one.
+func (g *ordeal) report(t *testing.T, number int, record *chaos.Record, violations []string) {
+	name := filepath.Join(g.reports, fmt.Sprint("round-", number))
+	script := chaos.Script{Setup: g.setup, Rounds: []chaos.Round{record.Round}}
+	if err := errors.Join(os.MkdirAll(g.reports, 0o755),
+		os.WriteFile(name+".script", []byte(script.String()), 0o644),
+		os.WriteFile(name+".log", []byte(record.FormatTimeline()), 0o644)); err != nil {
+		t.Error(err)
+	}
+	t.Logf("round %d: %s %v, %.0f s, %d fencings; the host delayed the test by up to %.1f s", number, record.Round.Task,
+		record.Round.Tags, time.Since(record.Begin).Seconds(), len(record.Fencings), g.observer.takeDelay().Seconds())
+	for _, a := range record.Actions {
+		if a.IsUnknown() && *ordealPackage == "" { // another build may lack a command
+			violations = append(violations, "unknown command: "+a.Command)
+		}
+	}
+	if len(violations) > 0 {
+		t.Errorf("VIOLATION %s\ntimeline: %s.log\nreplay: make ordeal PACKAGE=%s REPLAY=%[2]s.script",
+			strings.Join(violations, "\nVIOLATION "), name, *ordealPackage)
+	}
+}
+
+// pauseFor waits for a duration, or until a context ends.
+func pauseFor(ctx context.Context, d time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+}
+
+// await repeats a check until it passes, and otherwise returns its last error.
+func (g *ordeal) await(limit time.Duration, check func() error) error {
+	for begin := time.Now(); ; pauseFor(g.ctx, min(200*time.Millisecond+time.Since(begin)/5, 2*time.Second)) {
+		if err := check(); err == nil || time.Since(begin) > limit || g.ctx.Err() != nil {
+			return err
+		}
+	}
 }
 
 // quietly runs a command in a node that may be off, or frozen.

@@ -447,14 +447,21 @@ func (g *rig) kill(t *testing.T, node, comm string) {
 	if len(g.Processes(node, comm)) == 0 {
 		t.Fatalf("no %s runs on %s", comm, node)
 	}
+	if err := g.killAtOnce(node, comm); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (g *rig) killAtOnce(node, comm string) error {
 	// The second time round also stops what was born in the first.
 	for _, sig := range []unix.Signal{unix.SIGSTOP, unix.SIGSTOP, unix.SIGKILL} {
 		for _, p := range g.Processes(node, comm) {
 			if err := unix.Kill(p, sig); err != nil && !errors.Is(err, unix.ESRCH) {
-				t.Fatal(err)
+				return err
 			}
 		}
 	}
+	return nil
 }
 
 // misbehave tells the faulty agent of a node what to do with an operation; "" is to

@@ -157,8 +157,9 @@ func (g *rig) beyond(t *testing.T, cmd *exec.Cmd) {
 }
 
 // withWitness has the cluster join a witness by a token.
-func withWitness(t *testing.T, g *rig, algorithm string) {
-	dir := t.TempDir()
+func withWitness(t *testing.T, g *rig, algorithm string) { joinWitness(t, g, algorithm, t.TempDir()) }
+
+func joinWitness(t *testing.T, g *rig, algorithm, dir string) {
 	binary := filepath.Join(g.Dir(), "bin", "mainstay")
 	addr := playground.Outside(playground.Networks()[0]).String()
 	g.beyond(t, exec.Command(binary, "witness", "--dir", dir, "--listen", addr+":5403"))
