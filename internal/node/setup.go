@@ -43,11 +43,12 @@ type Setup struct {
 	DiskTime  time.Duration  // to fence a node by sbd's disks, 0: none are watched here
 	NoSBD     bool           // see engine.Config
 	ToolDir   string         // where agents find the cluster's tools, "" for the usual place
-	SecretDir string         // of secret parameters, "" for the usual place
 	Group     Group          // an installed Corosync in the ring's place; nil: the ring
 	Remotes   Remotes        // connections to remote nodes; nil: none can be made
 	Planner   Planner        // nil: the loop plans itself, which only a simulation can afford
 	Inside    runner.Inside  // for the containers of bundles
+	// Secrets supplies secret parameters; nil: they are in the usual place.
+	Secrets runner.SecretReader
 	// BuiltIn carries out what needs no installed agent; see runner.Config.
 	BuiltIn func(agent.Call) func(context.Context) (code int, said string)
 	// Elapsed measures how long planning takes; nil: it is not measured.
@@ -115,7 +116,7 @@ func NewLoop(s Setup) (*Loop, error) {
 		}
 	}
 	l := &Loop{host: s.Host, wire: links, group: s.Group, engine: e, log: s.Log, token: s.Conf.Totem.Token, setup: s,
-		runner: runner.New(runner.Config{Exists: s.Host.Exists, Node: s.node(), ToolDir: s.ToolDir, SecretDir: s.SecretDir, BuiltIn: s.BuiltIn, Inside: s.Inside, Env: s.Env, Inherited: s.Inherited}),
+		runner: runner.New(runner.Config{Exists: s.Host.Exists, Node: s.node(), ToolDir: s.ToolDir, Secrets: s.Secrets, BuiltIn: s.BuiltIn, Inside: s.Inside, Env: s.Env, Inherited: s.Inherited}),
 		runs:   map[host.Tag]run{}, tags: map[uint64]host.Tag{},
 		calls: map[uint64]func(engine.Reply){}}
 	if err := l.prepareWatchdog(); err != nil {

@@ -36,6 +36,8 @@ type Config struct {
 	HeartbeatDir string
 	// SecretDir holds parameters that do not stand in the CIB; "" means secret.Dir.
 	SecretDir string
+	// Secrets, if not nil, is read instead of SecretDir.
+	Secrets SecretReader
 	// BuiltIn returns what carries a call out in place of the installed agent; nil, or a nil
 	// answer: nothing does.
 	BuiltIn func(agent.Call) func(context.Context) (code int, said string)

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"fmt"
 
 	"mainstay/agent"
@@ -8,6 +9,9 @@ import (
 	"mainstay/internal/host"
 	"mainstay/internal/text/redact"
 )
+
+// SecretReader supplies secret parameters. It may block.
+type SecretReader = secret.Reader
 
 // Command makes the command that carries a call out. An error says that it
 // cannot be run on this node; Failed makes a result of it. Secret parameters are
@@ -19,12 +23,12 @@ func (r *Runner) Command(c agent.Call) (host.Cmd, error) {
 	if err != nil || len(names) == 0 {
 		return cmd, err
 	}
-	dir := r.cfg.SecretDir
-	if dir == "" {
-		dir = secret.Dir
+	secrets := r.cfg.Secrets
+	if secrets == nil {
+		secrets = secret.Store{Dir: cmp.Or(r.cfg.SecretDir, secret.Dir)}
 	}
 	return cmd.With(func(cmd host.Cmd) (host.Cmd, error) {
-		filled, err := secret.Store{Dir: dir}.Fill(cmd, c.Rsc, names)
+		filled, err := secret.FillFrom(secrets, cmd, c.Rsc, names)
 		switch {
 		case err == nil:
 			return filled, nil

@@ -13,9 +13,14 @@ import (
 // Fill puts a resource's secrets in the place of their marks, in the environment and
 // the standard input of an agent's command.
 func (s Store) Fill(c host.Cmd, resource string, parameters []string) (host.Cmd, error) {
+	return FillFrom(s, c, resource, parameters)
+}
+
+// FillFrom is Fill for any Reader.
+func FillFrom(s Reader, c host.Cmd, resource string, parameters []string) (host.Cmd, error) {
 	c.Env = slices.Clone(c.Env)
 	for _, name := range parameters {
-		x, err := s.settled(Base(resource), name)
+		x, err := readSettled(s, Base(resource), name)
 		if err != nil {
 			return c, err
 		}
@@ -41,7 +46,7 @@ const (
 	settlePause = 20 * time.Millisecond
 )
 
-func (s Store) settled(resource, parameter string) (Secret, error) {
+func readSettled(s Reader, resource, parameter string) (Secret, error) {
 	for try := 1; ; try++ {
 		x, err := s.Get(resource, parameter)
 		if try == settleTries || !errors.Is(err, ErrMismatch) && !errors.Is(err, ErrUnsigned) {

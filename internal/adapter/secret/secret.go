@@ -30,6 +30,12 @@ const (
 // Store is a directory of secrets.
 type Store struct{ Dir string }
 
+// Reader is a Store, except in the simulator.
+type Reader interface {
+	Get(resource, parameter string) (Secret, error)
+	All() ([]Secret, error)
+}
+
 // Secret is the value of one parameter of a resource.
 type Secret struct {
 	Resource  string

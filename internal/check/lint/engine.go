@@ -6,15 +6,24 @@ import (
 	"slices"
 )
 
-// The limits of engine.Engine. It only routes; decisions belong in engine/internal.
-const (
-	maxEngineFields  = 40
-	maxEngineMethods = 140
-)
+// sizeLimit bounds a type that connects others, and so attracts their logic.
+type sizeLimit struct {
+	pkg, name       string
+	fields, methods int
+	movesTo         string
+}
 
-// checkEngineSize enforces those limits. An embedded field would hide its own fields and methods from them.
-func checkEngineSize(m *Module) (out []Finding) {
-	i := slices.IndexFunc(m.Packages, func(p *Package) bool { return p.Path == "engine" })
+func checkEngineSize(m *Module) []Finding {
+	return sizeLimit{"engine", "Engine", 40, 140, "engine/internal"}.check(m)
+}
+
+func checkClusterSize(m *Module) []Finding {
+	return sizeLimit{"internal/node/daemon", "Cluster", 42, 69, "a service in internal/node"}.check(m)
+}
+
+// check also rejects embedded fields, which would hide their own fields and methods from the limits.
+func (l sizeLimit) check(m *Module) (out []Finding) {
+	i := slices.IndexFunc(m.Packages, func(p *Package) bool { return p.Path == l.pkg })
 	if i < 0 {
 		return nil
 	}
@@ -24,15 +33,15 @@ func checkEngineSize(m *Module) (out []Finding) {
 		ast.Inspect(f.AST, func(n ast.Node) bool {
 			switch n := n.(type) {
 			case *ast.FuncDecl:
-				if n.Recv != nil && isEngine(n.Recv.List[0].Type) {
+				if n.Recv != nil && l.matches(n.Recv.List[0].Type) {
 					methods++
 				}
 			case *ast.TypeSpec:
-				if s, ok := n.Type.(*ast.StructType); ok && isEngine(n.Name) {
+				if s, ok := n.Type.(*ast.StructType); ok && l.matches(n.Name) {
 					declared, fields = n.Pos(), s.Fields.NumFields()
 					for _, field := range s.Fields.List {
 						if len(field.Names) == 0 {
-							out = append(out, m.at("engine", field.Pos(), "Engine must not embed a type; name the field"))
+							out = append(out, m.at("engine", field.Pos(), "%s must not embed a type; name the field", l.name))
 						}
 					}
 				}
@@ -40,19 +49,20 @@ func checkEngineSize(m *Module) (out []Finding) {
 			return true
 		})
 	}
-	if fields > maxEngineFields || methods > maxEngineMethods {
-		out = append(out, m.at("engine", declared, "Engine has %d fields and %d methods, and may have %d and %d; move a concern to engine/internal",
-			fields, methods, maxEngineFields, maxEngineMethods))
+	if fields > l.fields || methods > l.methods {
+		out = append(out, m.at("engine", declared,
+			"%s has %d fields and %d methods, and may have %d and %d; move a concern to %s",
+			l.name, fields, methods, l.fields, l.methods, l.movesTo))
 	}
 	return out
 }
 
-func isEngine(typ ast.Expr) bool {
+func (l sizeLimit) matches(typ ast.Expr) bool {
 	if pointer, ok := typ.(*ast.StarExpr); ok {
 		typ = pointer.X
 	}
 	name, ok := typ.(*ast.Ident)
-	return ok && name.Name == "Engine"
+	return ok && name.Name == l.name
 }
 
 // checkVersionComparisons finds code that decides by a message version instead of a capability. The

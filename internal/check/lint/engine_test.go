@@ -46,3 +46,13 @@ func TestMachinesDoNotImportEachOther(t *testing.T) {
 		}
 	}
 }
+
+func TestClusterLimit(t *testing.T) {
+	for methods, want := range map[int]int{69: 0, 70: 1} {
+		src := "package daemon\ntype Cluster struct{}\n" + strings.Repeat("func (c *Cluster) _() {}\n", methods)
+		got := checkClusterSize(FromFiles(map[string][]byte{"internal/node/daemon/cluster.go": []byte(src)}))
+		if len(got) != want {
+			t.Errorf("%d methods: %v", methods, got)
+		}
+	}
+}

@@ -113,7 +113,7 @@ func checkImport(from, to string) string {
 		return "adapters perform effects and make no decisions"
 	case from == loop && !isPure(to) && to != "internal/host" && !within(to, loop+"/internal", "internal/adapter/wire", "internal/adapter/runner", "internal/adapter/remote"):
 		return "the event loop must also run on a simulated machine"
-	case isService(from) && within(to, loop) && !within(to, from, loop+"/workqueue", loop+"/linefile"):
+	case isService(from) && within(to, loop) && !within(to, from) && !isSharedByServices(to):
 		return "only internal/node/daemon connects the event loop and its services"
 	case isFamily(to) && from != "internal/cli":
 		return "only internal/cli imports a command family"
@@ -126,6 +126,10 @@ func checkImport(from, to string) string {
 // isService reports whether a package is one of the daemon's services around the event loop.
 func isService(pkg string) bool {
 	return path.Dir(pkg) == "internal/node" && pkg != "internal/node/daemon" && pkg != "internal/node/process"
+}
+
+func isSharedByServices(pkg string) bool {
+	return slices.Contains([]string{"bus", "linefile", "platform", "query", "workqueue"}, path.Base(pkg))
 }
 
 func isMachine(pkg string) bool {

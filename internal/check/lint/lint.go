@@ -158,6 +158,7 @@ func Rules() []Rule {
 		{"workflows", checkWorkflows},
 		{"inputs", checkInputs},
 		{"engine", checkEngineSize},
+		{"engine", checkClusterSize},
 		{"versions", checkVersionComparisons},
 		{"options", checkOptionReaders},
 		{"forecasts", checkSchedulerCallers},

@@ -104,9 +104,12 @@ func receiver(fn *types.Func) string {
 	return ""
 }
 
-// given follows the functions that are assigned to fields of the loop.
+// given follows the functions that are assigned to fields of the loop, or registered with the bus.
 func (w *waits) given(f *File, info *types.Info) {
 	ast.Inspect(f.AST, func(n ast.Node) bool {
+		if call, ok := n.(*ast.CallExpr); ok && isRegistration(called(call.Fun, info)) {
+			w.followHook(call.Args[len(call.Args)-1], info, "bus")
+		}
 		a, ok := n.(*ast.AssignStmt)
 		if !ok || len(a.Lhs) != len(a.Rhs) {
 			return true
@@ -116,14 +119,23 @@ func (w *waits) given(f *File, info *types.Info) {
 			if !ok || !strings.HasSuffix(types.TypeString(info.TypeOf(field.X), nil), loopPackage+"."+loopType) {
 				continue
 			}
-			if lit, ok := a.Rhs[i].(*ast.FuncLit); ok {
-				w.walk(lit.Body, info, []string{field.Sel.Name})
-			} else if fn := called(a.Rhs[i], info); fn != nil {
-				w.follow(fn, []string{field.Sel.Name})
-			}
+			w.followHook(a.Rhs[i], info, field.Sel.Name)
 		}
 		return true
 	})
+}
+
+func isRegistration(fn *types.Func) bool {
+	return fn != nil && fn.Pkg() != nil && fn.Pkg().Path() == ModuleName+"/"+loopPackage+"/bus" &&
+		slices.Contains([]string{"Open", "OpenAddressed", "Follow"}, fn.Name())
+}
+
+func (w *waits) followHook(hook ast.Expr, info *types.Info, name string) {
+	if lit, ok := hook.(*ast.FuncLit); ok {
+		w.walk(lit.Body, info, []string{name})
+	} else if fn := called(hook, info); fn != nil {
+		w.follow(fn, []string{name})
+	}
 }
 
 // called is the function or method that an expression names, or nil.
@@ -198,6 +210,9 @@ func (w *waits) call(n *ast.CallExpr, info *types.Info, way []string) bool {
 			w.say(n.Pos(), fn.Pkg().Name()+"."+fn.Name(), way)
 		}
 		return true
+	}
+	if path == loopPackage+"/platform" && (fn.Name() == "Wait" || receiver(fn) == "Files") {
+		w.say(n.Pos(), "platform."+fn.Name(), way)
 	}
 	w.follow(fn, way)
 	for _, a := range n.Args {

@@ -14,6 +14,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/cib/resolve"
+	"mainstay/internal/node/platform"
 	"mainstay/internal/ra/address"
 	"mainstay/ops"
 )
@@ -29,24 +30,20 @@ const (
 
 // Config is what the watcher needs from the daemon.
 type Config struct {
-	Self    string
-	Log     *slog.Logger
-	CIB     func() *cib.Elem
-	Cleanup func(context.Context, ops.Cleanup) error
+	Runtime platform.Runtime
+	// Available is address.NetworkAvailable, except in the simulator.
+	Available func(params map[string]string) bool
+	Self      string
+	Log       *slog.Logger
+	CIB       func() *cib.Elem
+	Cleanup   func(context.Context, ops.Cleanup) error
 }
 
 // Run watches this node's failed addresses until ctx ends.
 func Run(ctx context.Context, cfg Config) {
-	w := newWatcher(cfg.Self, address.NetworkAvailable)
-	tick := time.NewTicker(pollInterval)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
-		for _, rsc := range w.poll(cfg.CIB(), time.Now()) {
+	w := newWatcher(cfg.Self, cfg.Available)
+	for platform.Sleep(ctx, cfg.Runtime, pollInterval, nil) {
+		for _, rsc := range w.poll(cfg.CIB(), cfg.Runtime.Now()) {
 			cfg.Log.Info("the network of an address is available again; clearing its failed start", "event", "cleanup", "resource", rsc)
 			if err := cfg.Cleanup(ctx, ops.Cleanup{Resource: rsc, Node: cfg.Self, Operation: "start"}); err != nil {
 				cfg.Log.Warn("cannot clear the failed start of an address; will retry", "resource", rsc, "error", err)

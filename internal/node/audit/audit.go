@@ -18,6 +18,7 @@ import (
 
 	"mainstay/engine"
 	"mainstay/internal/api/access"
+	"mainstay/internal/node/bus"
 	"mainstay/internal/node/linefile"
 	"mainstay/internal/node/workqueue"
 	"mainstay/member"
@@ -27,10 +28,11 @@ import (
 // Log is this node's copy of the audit log. The node that serves a request multicasts its entry.
 // A node that joins receives only the most recent entries.
 type Log struct {
-	file  string
-	log   *slog.Logger
-	send  func(payload []byte)
-	queue *workqueue.Queue
+	file                 string
+	log                  *slog.Logger
+	bus                  *bus.Bus
+	entries, credentials *bus.Topic[json.RawMessage] // raw, so that the file keeps the fields of later releases
+	queue                *workqueue.Queue
 
 	// OnSessionEnded is called for each console session that has ended. It must not block.
 	OnSessionEnded func(session string)
@@ -40,21 +42,21 @@ type Log struct {
 	// registry is the console's, which has a file of its own; nil without a console.
 	registry *access.Registry
 
-	mu     sync.Mutex
-	list   []ops.Deed // oldest first
-	lines  int        // in the file
-	isOpen bool       // the console is
-	over   []string   // sessions that ended
-	view   []member.NodeID
+	mu       sync.Mutex
+	list     []ops.Deed // oldest first
+	lines    int        // in the file
+	isOpen   bool       // the console is
+	over     []string   // sessions that ended
+	arrivals bus.Arrivals
 }
 
 const (
-	maxEntries     = 1000
-	maxShared      = 50 // how many a member that joins gets
-	entryPrefix    = "deeds\n"
-	registryPrefix = "registry\n"
-	registryFile   = "console.json"
-	fileName       = "deeds.jsonl"
+	maxEntries    = 1000
+	maxShared     = 50 // how many a member that joins gets
+	entryTopic    = "deeds"
+	registryTopic = "registry"
+	registryFile  = "console.json"
+	fileName      = "deeds.jsonl"
 )
 
 // entry is a line of the file, and a message.
@@ -69,16 +71,20 @@ type entry struct {
 
 // Config is what a Log needs from the daemon.
 type Config struct {
-	Dir       string // state directory
-	Log       *slog.Logger
-	Multicast func(payload []byte) // must not block
-	Queue     *workqueue.Queue     // for disk writes
+	Dir   string // state directory
+	Log   *slog.Logger
+	Bus   *bus.Bus
+	Queue *workqueue.Queue // for disk writes
 }
 
 // New returns an empty Log. Set its callbacks, then call Load.
 func New(c Config) *Log {
-	return &Log{file: filepath.Join(c.Dir, fileName), log: c.Log, queue: c.Queue, send: c.Multicast,
+	l := &Log{file: filepath.Join(c.Dir, fileName), log: c.Log, queue: c.Queue, bus: c.Bus,
 		OnSessionEnded: func(string) {}, OnConsoleOpened: func() {}}
+	l.entries = bus.Open(c.Bus, entryTopic, l.handleEntry)
+	l.credentials = bus.Open(c.Bus, registryTopic, l.handleCredentials)
+	c.Bus.Follow(l.follow)
+	return l
 }
 
 // Load reads the entries that earlier daemons stored. It skips a line truncated by a power failure.
@@ -136,15 +142,7 @@ func (l *Log) Record(d ops.Deed) { l.tell(entry{Deed: &d}) }
 func (l *Log) EndSession(session string) { l.tell(entry{Ended: session}) }
 
 // tell has all members keep an entry, this one too.
-func (l *Log) tell(e entry) { l.multicast(entryPrefix, e) }
-
-func (l *Log) multicast(mark string, v any) {
-	text, err := json.Marshal(v)
-	if err != nil {
-		panic(err) // strings and times
-	}
-	l.send(append([]byte(mark), text...))
-}
+func (l *Log) tell(e entry) { l.entries.Send(bus.Encode(e)) }
 
 // OpenConsoles enables the console on all members, unless it is enabled already.
 func (l *Log) OpenConsoles() {
@@ -155,33 +153,28 @@ func (l *Log) OpenConsoles() {
 	}
 }
 
-// Follow sends recent entries and the credentials to nodes that join. It runs on the event loop.
-func (l *Log) Follow(s engine.State, self member.NodeID) {
+// follow sends recent entries and the credentials to nodes that join. It runs on the event loop.
+func (l *Log) follow(s engine.State) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if !s.Synced {
-		return
-	}
-	joined := slices.ContainsFunc(s.View.Members, func(m member.NodeID) bool { return !slices.Contains(l.view, m) })
-	l.view = slices.Clone(s.View.Members)
+	joined := l.arrivals.Observe(s)
 	if joined && l.registry != nil { // every member: the coordinator may be the one that was away
 		l.queue.Add(l.registry.Share)
 	}
-	if joined && s.Coordinator == self && (l.isOpen || len(l.list) > 0) {
+	if joined && s.Coordinator == l.bus.Self && (l.isOpen || len(l.list) > 0) {
 		l.tell(entry{Open: l.isOpen, Missed: l.list[max(0, len(l.list)-maxShared):], Over: l.over[max(0, len(l.over)-maxShared):]})
 	}
 }
 
-// Deliver handles a multicast message, and ignores those of other services. It runs on the event loop.
-func (l *Log) Deliver(payload []byte) {
-	if text, ours := bytes.CutPrefix(payload, []byte(registryPrefix)); ours && l.registry != nil {
-		text = slices.Clone(text)
+func (l *Log) handleCredentials(_ member.NodeID, text json.RawMessage) {
+	if l.registry != nil {
 		l.queue.Add(func() { l.merge(text) })
-		return
 	}
-	text, ours := bytes.CutPrefix(payload, []byte(entryPrefix))
+}
+
+func (l *Log) handleEntry(_ member.NodeID, text json.RawMessage) {
 	var e entry
-	if !ours || json.Unmarshal(text, &e) != nil {
+	if json.Unmarshal(text, &e) != nil {
 		return // of another program, or of a later version
 	}
 	l.mu.Lock()
@@ -206,7 +199,8 @@ func (l *Log) Deliver(payload []byte) {
 // OpenRegistry reads the console's credentials and starts replicating them.
 func (l *Log) OpenRegistry() *access.Registry {
 	var err error
-	l.registry, err = access.OpenRegistry(filepath.Join(filepath.Dir(l.file), registryFile), time.Now, func(list []access.Record) { l.multicast(registryPrefix, list) })
+	l.registry, err = access.OpenRegistry(filepath.Join(filepath.Dir(l.file), registryFile), time.Now,
+		func(list []access.Record) { l.credentials.Send(bus.Encode(list)) })
 	if err != nil {
 		l.log.Warn("cannot read the console credentials; they will be restored from the other nodes", "event", "console", "error", err)
 	}

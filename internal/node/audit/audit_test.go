@@ -2,12 +2,11 @@ package audit
 
 import (
 	"fmt"
-	"log/slog"
-	"path/filepath"
 	"testing"
 	"time"
 
 	"mainstay/engine"
+	"mainstay/internal/check/bustest"
 	"mainstay/internal/node/workqueue"
 	"mainstay/member"
 	"mainstay/ops"
@@ -21,8 +20,8 @@ type circle struct {
 }
 
 func (c *circle) add(dir string) *Log {
-	l := &Log{file: filepath.Join(dir, fileName), log: slog.New(slog.DiscardHandler), queue: &c.work,
-		send: func(payload []byte) { c.queue = append(c.queue, payload) }, OnSessionEnded: func(string) {}, OnConsoleOpened: func() {}}
+	b := bustest.NewBus(member.NodeID(len(c.all)+1), func(payload []byte) { c.queue = append(c.queue, payload) })
+	l := New(Config{Dir: dir, Log: b.Log, Queue: &c.work, Bus: b})
 	c.all = append(c.all, l)
 	return l
 }
@@ -33,7 +32,7 @@ func (c *circle) deliver() {
 		next := c.queue[0]
 		c.queue = c.queue[1:]
 		for _, l := range c.all {
-			l.Deliver(next)
+			l.bus.Deliver(1, next)
 		}
 	}
 }
@@ -56,7 +55,7 @@ func TestReplication(t *testing.T) {
 	late, opened, ended := c.add(t.TempDir()), make(chan struct{}), ""
 	late.OnConsoleOpened, late.OnSessionEnded = func() { close(opened) }, func(s string) { ended = s }
 	for _, l := range c.all {
-		l.Follow(engine.State{Synced: true, Coordinator: 1, View: member.View{Members: []member.NodeID{1, 2}}}, member.NodeID(map[bool]int{true: 1, false: 2}[l == a]))
+		l.follow(engine.State{Synced: true, Coordinator: 1, View: member.View{Members: []member.NodeID{1, 2}}})
 	}
 	c.deliver()
 	<-opened

@@ -18,6 +18,7 @@ import (
 	"mainstay/engine"
 	"mainstay/fence"
 	"mainstay/internal/adapter/runner"
+	"mainstay/internal/check/bustest"
 	"mainstay/member"
 	"mainstay/ops"
 )
@@ -61,14 +62,14 @@ func startCluster(t *testing.T) *testCluster {
 			State: func() *ops.State {
 				return &ops.State{Self: n.Name, CIB: root, View: view, Peers: peers, Quorum: ops.Quorum{Quorate: true}}
 			},
-			Multicast: func(payload []byte) {
+			Bus: bustest.NewBus(n.ID, func(payload []byte) {
 				ordered <- func() {
 					c.locked(func() { c.messages++ })
 					for _, s := range c.services {
-						s.Deliver(n.ID, payload)
+						s.cfg.Bus.Deliver(n.ID, payload)
 					}
 				}
-			}}))
+			})}))
 	}
 	go func() {
 		for {

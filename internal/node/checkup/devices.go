@@ -157,7 +157,7 @@ func (c *deviceChecker) check(ctx context.Context, p pass, d fence.Device, diges
 	if c.fencingLikely() || !c.claim(ctx, d.ID) {
 		return false
 	}
-	defer c.cfg.Multicast(encode(message{Release: d.ID}))
+	defer c.topic.Send(message{Release: d.ID})
 	c.noteFailures(d.ID, digest)      // the previous holder's check may have failed
 	if !c.shouldCheck(p, d, digest) { // the previous holder may have covered its targets
 		return true
@@ -213,10 +213,10 @@ func (c *deviceChecker) claim(ctx context.Context, device string) bool {
 		c.mu.Lock()
 		before := c.claimsSeen
 		c.mu.Unlock()
-		c.cfg.Multicast(encode(message{Claim: device}))
+		c.topic.Send(message{Claim: device})
 		won := false
 		if !c.await(ctx, func() bool { won = holder() == c.cfg.Self.ID; return c.claimsSeen > before }) {
-			c.cfg.Multicast(encode(message{Release: device}))
+			c.topic.Send(message{Release: device})
 			return false
 		}
 		if won {

@@ -14,6 +14,7 @@ import (
 	"mainstay/doctor/inspection"
 	"mainstay/engine"
 	"mainstay/fence"
+	"mainstay/internal/check/bustest"
 	"mainstay/ops"
 )
 
@@ -27,8 +28,8 @@ func TestInspectionGivesWayToOperations(t *testing.T) {
 		var running, finished atomic.Int32
 		s = New(Config{Self: fence.Node{ID: 1, Name: "n1"}, Log: slog.New(slog.DiscardHandler), Host: func() doctor.Host { return completeHost{} },
 			Describe: func(*ops.NodeFacts) {}, Background: func(work func()) { work() }, FingerprintKey: func() []byte { return nil },
-			State:     func() *ops.State { return &ops.State{Self: "n1", CIB: root} },
-			Multicast: func(payload []byte) { go s.Deliver(1, payload) },
+			State: func() *ops.State { return &ops.State{Self: "n1", CIB: root} },
+			Bus:   bustest.NewBus(1, func(payload []byte) { go s.cfg.Bus.Deliver(1, payload) }),
 			Inspect: func(ctx context.Context, _ inspection.Request) (inspection.Response, time.Duration, error) {
 				running.Add(1)
 				defer running.Add(-1)

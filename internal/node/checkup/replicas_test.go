@@ -14,6 +14,7 @@ import (
 	"mainstay/cib"
 	"mainstay/engine"
 	"mainstay/fence"
+	"mainstay/internal/check/bustest"
 	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/replicacheck"
@@ -41,7 +42,7 @@ func TestRefreshAwaitsAVerdictOnReplicas(t *testing.T) {
 		var checks atomic.Int32
 		ordered := make(chan []byte, 100)
 		s = New(Config{Self: fence.Node{ID: 1, Name: "n1"}, Log: slog.New(slog.DiscardHandler), Background: func(work func()) { work() },
-			Multicast: func(payload []byte) { ordered <- payload },
+			Bus: bustest.NewBus(1, func(payload []byte) { ordered <- payload }),
 			CheckReplica: func(_ context.Context, p replicacheck.Probe) ops.Replica {
 				if checks.Add(1); broken.Load() {
 					return p.Result(ops.ReplicaBroken, "detail")
@@ -53,7 +54,7 @@ func TestRefreshAwaitsAVerdictOnReplicas(t *testing.T) {
 			for {
 				select {
 				case payload := <-ordered:
-					s.Deliver(1, payload)
+					s.cfg.Bus.Deliver(1, payload)
 					s.mu.Lock()
 					s.checked, s.inspected = s.refresh, s.refresh // the other checks are done at once
 					s.mu.Unlock()
@@ -83,14 +84,14 @@ func TestProofsSurviveARestart(t *testing.T) {
 		cfg := Config{Self: fence.Node{ID: 1}, Log: slog.New(slog.DiscardHandler), Background: func(work func()) { work() },
 			ProofFile: filepath.Join(t.TempDir(), "proven.json")}
 		root, inspections := withGalera(t), map[string]ops.Inspection{"db": {Complete: true, Fingerprint: "a"}}
-		first := New(cfg)
+		first := newUnconnected(cfg)
 		first.Follow(engine.State{CIB: root})
 		stopped := root.Put(cib.New("status"))
 		first.Follow(engine.State{CIB: stopped})
 		keeper := first.loadProofs()
 		keeper.observe()
 		keeper.conclude(stopped, inspections)
-		if got := New(cfg).loadProofs().conclude(stopped, inspections); got["db"].Started != time.Now().Unix() {
+		if got := newUnconnected(cfg).loadProofs().conclude(stopped, inspections); got["db"].Started != time.Now().Unix() {
 			t.Errorf("proofs after a restart: %v", got)
 		}
 	})
@@ -104,7 +105,7 @@ func TestBaselines(t *testing.T) {
 			cfg := Config{Log: slog.New(slog.DiscardHandler), Background: func(work func()) { work() },
 				BaselineFile: dir + "/baselines", PackageFiles: []string{dir + "/status"}}
 			inspect := func(fingerprint string) int64 {
-				return New(cfg).loadBaselines().update(root, map[string]ops.Inspection{"db": {Fingerprint: fingerprint}})["db"]
+				return newUnconnected(cfg).loadBaselines().update(root, map[string]ops.Inspection{"db": {Fingerprint: fingerprint}})["db"]
 			}
 			inspect("a")
 			cfg.Served = func() []ops.Served { return []ops.Served{{At: probed}} }
@@ -125,4 +126,9 @@ func TestBaselines(t *testing.T) {
 			}
 		})
 	}
+}
+
+func newUnconnected(cfg Config) *Service {
+	cfg.Bus = bustest.NewBus(1, nil)
+	return New(cfg)
 }

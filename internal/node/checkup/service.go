@@ -7,7 +7,6 @@ package checkup
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -22,6 +21,7 @@ import (
 	"mainstay/doctor/inspection"
 	"mainstay/engine"
 	"mainstay/fence"
+	"mainstay/internal/node/bus"
 	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/replicacheck"
@@ -29,11 +29,11 @@ import (
 
 // Config is what a Service needs from the daemon.
 type Config struct {
-	Self      fence.Node // ID and name
-	Log       *slog.Logger
-	Multicast func(payload []byte) // must not block
-	State     func() *ops.State
-	Host      func() doctor.Host // returns one for a single round, which may cache
+	Self  fence.Node // ID and name
+	Log   *slog.Logger
+	Bus   *bus.Bus
+	State func() *ops.State
+	Host  func() doctor.Host // returns one for a single round, which may cache
 	// Describe adds what only the daemon knows about its files, keys and certificates.
 	Describe func(*ops.NodeFacts)
 	// SecretVersion changes whenever a secret does.
@@ -76,6 +76,7 @@ const (
 // Service is one member's checks.
 type Service struct {
 	cfg                                   Config
+	topic                                 *bus.Topic[message]
 	wakeFacts, wakeDevice, wakeInspection chan struct{}
 	evaluation                            evaluation
 
@@ -122,13 +123,16 @@ type received struct {
 	expires   time.Time
 }
 
-const messagePrefix = "doctor\n"
+const topicName = "doctor"
 
 // New returns a Service that checks nothing until Run is called.
 func New(cfg Config) *Service {
-	return &Service{cfg: cfg, wakeFacts: make(chan struct{}, 1), wakeDevice: make(chan struct{}, 1), changed: make(chan struct{}),
+	s := &Service{cfg: cfg, wakeFacts: make(chan struct{}, 1), wakeDevice: make(chan struct{}, 1), changed: make(chan struct{}),
 		reports: map[member.NodeID]received{}, claims: map[string]claim{}, own: message{Report: &doctor.Report{ChecksReplicas: true}},
 		wakeReplicas: make(chan struct{}, 1), wakeInspection: make(chan struct{}, 1)}
+	s.topic = bus.Open(cfg.Bus, topicName, s.handle)
+	cfg.Bus.Follow(s.Follow)
+	return s
 }
 
 // Run runs the checks until ctx ends.
@@ -146,25 +150,7 @@ func wake(c chan<- struct{}) {
 	}
 }
 
-func encode(m message) []byte {
-	payload, err := json.Marshal(m)
-	if err != nil {
-		panic("checkup: cannot encode a message: " + err.Error())
-	}
-	return append([]byte(messagePrefix), payload...)
-}
-
-// Deliver handles a multicast message, and ignores those of other services. It runs on the event loop.
-func (s *Service) Deliver(from member.NodeID, payload []byte) {
-	text, ours := bytes.CutPrefix(payload, []byte(messagePrefix))
-	if !ours {
-		return
-	}
-	var m message
-	if err := json.Unmarshal(text, &m); err != nil {
-		s.cfg.Log.Warn("ignoring an invalid readiness report", "from", from, "error", err)
-		return
-	}
+func (s *Service) handle(from member.NodeID, m message) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := time.Now()
@@ -242,12 +228,12 @@ func (s *Service) publish() {
 		s.own.Refreshed = s.checked
 	}
 	s.own.Settling = s.own.Refreshed != s.replicasRefreshed
-	payload := encode(s.own)
+	payload := bus.Encode(s.own)
 	if s.own.Report.Facts.Node == "" || bytes.Equal(payload, s.sent) && time.Since(s.sentAt) < repeatInterval {
 		return
 	}
 	s.sent, s.sentAt = payload, time.Now()
-	s.cfg.Multicast(payload)
+	s.topic.Send(s.own)
 }
 
 // ReportedDLM returns what a member has last reported about DLM, or nil.
@@ -294,7 +280,7 @@ func (s *Service) RepeatChecks(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, refreshTimeout)
 	defer cancel()
 	id := fmt.Sprintf("%s.%d", s.cfg.Self.ID, time.Now().UnixNano())
-	s.cfg.Multicast(encode(message{Refresh: id}))
+	s.topic.Send(message{Refresh: id})
 	delivered, late := false, []string{s.cfg.Self.Name}
 	if s.await(ctx, func() bool {
 		// A later request supersedes this one, and serves as well.

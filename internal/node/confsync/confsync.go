@@ -7,20 +7,17 @@
 package confsync
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
 	"log/slog"
-	"os"
 	"path/filepath"
-	"slices"
 	"sync"
 	"time"
 
 	"mainstay/engine"
-	"mainstay/internal/host/hostfs"
+	"mainstay/internal/node/bus"
 	"mainstay/member"
 )
 
@@ -29,13 +26,13 @@ const lineageFile = "config-lineage.json"
 
 // Config is what a Syncer needs from the daemon.
 type Config struct {
-	Self      member.NodeID
-	StateDir  string
-	Text      []byte // of the file in use
-	Log       *slog.Logger
-	Multicast func(payload []byte) // must not block
-	Queue     func(work func())    // runs disk work in order, after the pending writes of the file
-	Nodes     func() int           // counts the configured nodes
+	Passive  bool // the file belongs to an installed Corosync, so nothing is sent
+	StateDir string
+	Text     []byte // of the file in use
+	Log      *slog.Logger
+	Bus      *bus.Bus
+	Queue    func(work func()) // runs disk work in order, after the pending writes of the file
+	Nodes    func() int        // counts the configured nodes
 	// ReadFile returns the file on disk and when it was modified.
 	ReadFile func() ([]byte, time.Time, error)
 	// Validate returns why this node could not use a file. It may block.
@@ -53,15 +50,17 @@ type Update struct {
 
 // Syncer is one member's part in the exchange. Its methods run on the event loop.
 type Syncer struct {
-	cfg Config
+	cfg   Config
+	topic *bus.Topic[message]
 
-	mu      sync.Mutex
-	text    []byte
-	digest  string // of text; it differs from the head of the lineage if the file was edited locally
-	lineage lineage
-	view    member.View
-	quorate bool
-	digests map[member.NodeID]string // as announced in this membership
+	mu       sync.Mutex
+	text     []byte
+	digest   string // of text; it differs from the head of the lineage if the file was edited locally
+	lineage  lineage
+	ring     member.RingID
+	arrivals bus.Arrivals
+	quorate  bool
+	digests  map[member.NodeID]string // as announced in this membership
 }
 
 // message announces a member's file. With For, it offers the file to a member that is behind.
@@ -72,12 +71,14 @@ type message struct {
 	Text    string        `json:",omitempty"`
 }
 
-const messagePrefix = "confsync\n"
+const topicName = "confsync"
 
 // Open reads the lineage from the state directory, or starts one.
 func Open(cfg Config) *Syncer {
 	s := &Syncer{cfg: cfg, text: cfg.Text, digest: digestOf(cfg.Text), digests: map[member.NodeID]string{}}
-	saved, err := os.ReadFile(filepath.Join(cfg.StateDir, lineageFile))
+	s.topic = bus.Open(cfg.Bus, topicName, s.handle)
+	cfg.Bus.Follow(s.follow)
+	saved, err := cfg.Bus.ReadFile(filepath.Join(cfg.StateDir, lineageFile))
 	if err == nil {
 		err = json.Unmarshal(saved, &s.lineage)
 	}
@@ -98,7 +99,7 @@ func (s *Syncer) setLineage(l lineage) {
 		text, err := json.Marshal(l)
 		if err == nil {
 			//wait: the queue runs this on another goroutine
-			err = hostfs.WriteFile(filepath.Join(s.cfg.StateDir, lineageFile), text, 0o600)
+			err = s.cfg.Bus.WriteFile(filepath.Join(s.cfg.StateDir, lineageFile), text)
 		}
 		if err != nil {
 			s.cfg.Log.Warn("cannot save the history of the configuration file", "error", err)
@@ -108,24 +109,21 @@ func (s *Syncer) setLineage(l lineage) {
 
 func (s *Syncer) send(m message) {
 	m.Digest, m.Lineage = s.digest, s.lineage
-	payload, err := json.Marshal(m)
-	if err != nil {
-		panic("confsync: cannot encode a message: " + err.Error())
+	if !s.cfg.Passive {
+		s.topic.Send(m)
 	}
-	s.cfg.Multicast(append([]byte(messagePrefix), payload...))
 }
 
-// Follow announces this node's file in each new membership, unless that has only lost members.
-func (s *Syncer) Follow(now engine.State) {
+// follow announces this node's file in each new membership, unless that has only lost members.
+func (s *Syncer) follow(now engine.State) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.quorate = now.Quorum.Quorate; !now.Synced || now.View.Ring == s.view.Ring {
+	if s.quorate = now.Quorum.Quorate; !now.Synced || now.View.Ring == s.ring {
 		return
 	}
-	shrunk := len(now.View.Members) < len(s.view.Members) && !slices.ContainsFunc(now.View.Members, func(id member.NodeID) bool { return !s.view.Has(id) })
-	s.view = now.View
+	s.ring = now.View.Ring
 	clear(s.digests)
-	if !shrunk {
+	if s.arrivals.Observe(now) {
 		s.send(message{})
 	}
 }
@@ -135,16 +133,13 @@ func (s *Syncer) Reloaded(text []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.text, s.digest = text, digestOf(text)
-	s.setLineage(s.lineage.extend(s.digest, time.Now(), s.quorate))
+	s.setLineage(s.lineage.extend(s.digest, s.cfg.Bus.Now(), s.quorate))
 	clear(s.digests)
 	s.send(message{})
 }
 
-// Deliver handles a multicast message, and ignores those of other services.
-func (s *Syncer) Deliver(from member.NodeID, payload []byte) {
-	text, ours := bytes.CutPrefix(payload, []byte(messagePrefix))
-	var m message
-	if !ours || json.Unmarshal(text, &m) != nil || len(m.Lineage) == 0 {
+func (s *Syncer) handle(from member.NodeID, m message) {
+	if len(m.Lineage) == 0 {
 		return
 	}
 	s.mu.Lock()
@@ -155,12 +150,12 @@ func (s *Syncer) Deliver(from member.NodeID, payload []byte) {
 	case m.Digest == s.digest && !theyEdited && theirs.Number > own.Number:
 		s.setLineage(m.Lineage) // the same file, with a longer history
 	case s.edited() && s.allAgree():
-		s.setLineage(s.lineage.extend(s.digest, time.Now(), true)) // the same edit was made on every node
+		s.setLineage(s.lineage.extend(s.digest, s.cfg.Bus.Now(), true)) // the same edit was made on every node
 	case m.Digest == s.digest || s.edited() || theyEdited:
 	case m.For == 0 && s.lineage.supersedes(theirs):
 		s.send(message{For: from, Text: string(s.text)})
-	case m.For == s.cfg.Self && m.Lineage.supersedes(own) && digestOf([]byte(m.Text)) == m.Digest:
-		go s.consider(Update{m.Text, m.Lineage, own})
+	case m.For == s.cfg.Bus.Self && m.Lineage.supersedes(own) && digestOf([]byte(m.Text)) == m.Digest:
+		s.cfg.Bus.Go(func() { s.consider(Update{m.Text, m.Lineage, own}) })
 	}
 }
 

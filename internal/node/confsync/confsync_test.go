@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"mainstay/engine"
+	"mainstay/internal/check/bustest"
 	"mainstay/member"
 	"mainstay/quorum"
 )
@@ -39,7 +40,7 @@ func newTestCluster(t *testing.T) *testCluster {
 
 func (c *testCluster) restart(id member.NodeID) {
 	n := c.nodes[id]
-	n.Syncer = Open(Config{Self: id, StateDir: n.dir, Text: []byte(n.disk), Log: slog.New(slog.DiscardHandler),
+	n.Syncer = Open(Config{StateDir: n.dir, Text: []byte(n.disk), Log: slog.New(slog.DiscardHandler),
 		Nodes: func() int { return 3 }, Queue: func(work func()) { c.events <- work },
 		ReadFile: func() ([]byte, time.Time, error) { return []byte(n.disk), n.modified, nil },
 		Validate: func([]byte) error { return n.invalid },
@@ -48,13 +49,13 @@ func (c *testCluster) restart(id member.NodeID) {
 				n.disk = u.Text
 			}
 		},
-		Multicast: func(payload []byte) {
+		Bus: bustest.NewBus(id, func(payload []byte) {
 			c.events <- func() {
 				for _, to := range c.members {
-					c.nodes[to].Deliver(id, payload)
+					c.nodes[to].cfg.Bus.Deliver(id, payload)
 				}
 			}
-		}})
+		})})
 }
 
 func (c *testCluster) settle() {
@@ -67,7 +68,7 @@ func (c *testCluster) form(members ...member.NodeID) {
 	c.ring++
 	c.members = members
 	for _, id := range members {
-		c.nodes[id].Follow(engine.State{Synced: true, View: member.View{Ring: member.RingID{Seq: c.ring}, Members: members},
+		c.nodes[id].follow(engine.State{Synced: true, View: member.View{Ring: member.RingID{Seq: c.ring}, Members: members},
 			Quorum: quorum.State{Quorate: len(members) > 1}})
 	}
 	c.settle()

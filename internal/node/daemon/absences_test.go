@@ -45,7 +45,7 @@ func TestUnsafeRemovalChangesNothing(t *testing.T) {
 		ops.Unsafe:   func(s *engine.State) { s.CIB = s.CIB.Put(cib.New("status")) },
 	} {
 		c, h := onCorosync(t, true, "a b c", corosyncConf("a b"))
-		damage(c.state.Load())
+		damage(c.bus.State())
 		removal := c.removeNode(t.Context(), "root", ops.RemoveNode{Node: "c"})
 		for _, err := range []error{removal, c.reload(t.Context(), ops.Reload{})} {
 			if p, ok := errors.AsType[*ops.Problem](err); !ok || p.Kind != kind || len(h.files)+h.forgets > 0 {

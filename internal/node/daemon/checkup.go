@@ -2,12 +2,10 @@ package daemon
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/tls"
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -16,14 +14,12 @@ import (
 	"time"
 
 	"mainstay/agent"
-	"mainstay/conf"
 	"mainstay/doctor"
 	"mainstay/doctor/inspection"
 	"mainstay/engine"
 	"mainstay/fence"
 	"mainstay/internal/adapter/replication"
 	"mainstay/internal/adapter/runner"
-	"mainstay/internal/adapter/secret"
 	"mainstay/internal/adapter/settings"
 	"mainstay/internal/adapter/setup"
 	"mainstay/internal/host/hostfs"
@@ -37,12 +33,12 @@ import (
 )
 
 // newCheckup creates the service behind "mainstay doctor".
-func (c *Cluster) newCheckup(multicast func([]byte)) *checkup.Service {
-	secrets := secret.Store{Dir: cmp.Or(c.config.SecretDir, secret.Dir)}
+func (c *Cluster) newCheckup() *checkup.Service {
+	secrets := c.config.secretStore()
 	agents := runner.Config{Node: c.static.self, ToolDir: filepath.Join(c.config.RunDir, "tools"), SecretDir: secrets.Dir}
 	launcher := &inspect.Launcher{Fork: c.fork}
 	c.dlm = dlmwatch.New()
-	return checkup.New(checkup.Config{Self: fence.Node{ID: c.static.id, Name: c.static.self}, Log: c.config.Log, Multicast: multicast,
+	return checkup.New(checkup.Config{Self: fence.Node{ID: c.static.id, Name: c.static.self}, Log: c.config.Log, Bus: c.bus,
 		State: c.State, Describe: c.describeHost, RunAgent: c.runDeviceCheck,
 		Host:           func() doctor.Host { return checkup.NewHost(agents, inprocess.Takes(c.static.builtIn), "/") },
 		Background:     func(work func()) { c.background.Run(work) },
@@ -113,7 +109,7 @@ func (c *Cluster) describeFiles(f *ops.NodeFacts) {
 	c.queue.Wait(ctx) // a reload or rekey may be on its way to the disk
 	f.Alerts = c.alerts.check(c.State().CIB)
 	file := c.file.Load()
-	f.Settings, f.Addresses = confsync.SettingsDigest(file.text), c.describeAddresses(file)
+	f.Settings, f.Addresses = confsync.SettingsDigest(file.text), c.reloader.describeAddresses(file)
 	switch text, err := setup.ReadConfig(c.config.configPath()); {
 	case errors.Is(err, fs.ErrNotExist):
 		// Older members know only FileProblem.
@@ -161,9 +157,9 @@ func (c *Cluster) checkKeys(ctx context.Context, file *configFile) string {
 	case !bytes.Equal(keys[0], file.newest()):
 		return "the authentication key on disk is not the one in use"
 	}
-	if links, err := c.look(ctx); err == nil && len(file.keys) > 1 {
+	if links, err := look(ctx, c.host); err == nil && len(file.keys) > 1 {
 		for _, id := range links.Lag {
-			if n, ok := file.conf.Node(id); ok && c.state.Load().View.Has(id) {
+			if n, ok := file.conf.Node(id); ok && c.bus.State().View.Has(id) {
 				return n.Name + " does not use this node's newest authentication key"
 			}
 		}
@@ -210,41 +206,4 @@ func (c *Cluster) readFacts() (*ops.Facts, error) {
 		return nil, ops.Problemf(ops.Unavailable, "the node has no configuration yet")
 	}
 	return c.checkup.Facts(state), nil
-}
-
-// newSyncer creates the service that catches up with missed reloads.
-func (c *Cluster) newSyncer(file configFile, multicast func([]byte)) *confsync.Syncer {
-	if engine.OnCorosync(file.conf) { // the file is not ours
-		multicast = func([]byte) {}
-	}
-	return confsync.Open(confsync.Config{Self: c.static.id, StateDir: c.config.StateDir, Text: file.text, Log: c.config.Log,
-		Multicast: multicast, Queue: c.queue.Add,
-		Nodes:   func() int { return len(c.file.Load().conf.Nodes) },
-		Propose: func(u confsync.Update) { c.host.Inject(node.Result{Value: u}) },
-		ReadFile: func() ([]byte, time.Time, error) {
-			info, err := os.Stat(c.config.configPath())
-			if err != nil {
-				return nil, time.Time{}, err
-			}
-			text, err := setup.ReadConfig(c.config.configPath())
-			return text, info.ModTime(), err
-		},
-		Validate: func(text []byte) error {
-			parsed, problems := engine.ParseConfig(text, c.config.ConfigFile)
-			if conf.Failed(problems) {
-				return fmt.Errorf("invalid file: %v", problems)
-			}
-			if _, err := c.mayStart(parsed); err != nil {
-				return err
-			}
-			return c.checkOwnAddresses(text)
-		}})
-}
-
-// catchUp applies a file that this node missed. It runs on the event loop.
-func (c *Cluster) catchUp(loop *node.Loop, u confsync.Update) {
-	if c.syncer.Accept(u) {
-		c.config.Log.Info("adopting the configuration file that was reloaded while this node was offline", "event", "config")
-		c.reconfigured(loop, u.Text)
-	}
 }

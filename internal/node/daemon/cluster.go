@@ -14,18 +14,18 @@ import (
 	"mainstay/cib"
 	"mainstay/engine"
 	"mainstay/internal/adapter/remote"
-	"mainstay/internal/api/apiserver"
 	"mainstay/internal/host"
 	"mainstay/internal/host/logging"
 	"mainstay/internal/node"
+	"mainstay/internal/node/admission"
 	"mainstay/internal/node/audit"
 	"mainstay/internal/node/background"
+	"mainstay/internal/node/bus"
 	"mainstay/internal/node/checkup"
-	"mainstay/internal/node/confsync"
 	"mainstay/internal/node/dlmwatch"
 	"mainstay/internal/node/history"
-	"mainstay/internal/node/linkcheck"
 	"mainstay/internal/node/outages"
+	"mainstay/internal/node/platform"
 	"mainstay/internal/node/procedures"
 	"mainstay/internal/node/query"
 	"mainstay/internal/node/rollcheck"
@@ -53,7 +53,6 @@ type Cluster struct {
 	config      Config
 	static      static
 	file        atomic.Pointer[configFile]
-	state       atomic.Pointer[engine.State]
 	watch       *watchers
 	alerts      *alerting
 	stops       stopWatches
@@ -65,8 +64,10 @@ type Cluster struct {
 	versions    *versions.Store
 	checkup     *checkup.Service
 	dlm         *dlmwatch.Watcher
-	syncer      *confsync.Syncer
-	linkCheck   *linkcheck.Checker
+	bus         *bus.Bus
+	editor      admission.Editor
+	keys        *keyring
+	reloader    *reloader
 	outages     *outages.Service
 	support     *transfer.Collector[ops.CollectReport]
 	deployments *transfer.Collector[ops.DeployCloud]
@@ -87,7 +88,6 @@ type Cluster struct {
 	libraries *libraries      // nil on an installed Corosync
 	links     *remote.Links   // to remote nodes
 	queue     workqueue.Queue // for disk writes
-	find      lookup
 	agents    inprocess.Installed
 	ended     chan struct{} // closed when the loop has ended
 }
@@ -104,11 +104,11 @@ type static struct {
 const answerTimeout = 60 * time.Second
 
 // ask injects a request and waits for its reply, but not for ever.
-func (c *Cluster) ask(ctx context.Context, call node.Call) (engine.Reply, error) {
+func ask(ctx context.Context, h host.Host, call node.Call) (engine.Reply, error) {
 	late := fmt.Errorf("the cluster did not respond within %v; the change may or may not have been applied, so check before you retry", answerTimeout)
 	ctx, cancel := context.WithTimeoutCause(ctx, answerTimeout, late)
 	defer cancel()
-	r, err := callLoop(ctx, c.host, call)
+	r, err := callLoop(ctx, h, call)
 	if context.Cause(ctx) == late && errors.Is(err, context.DeadlineExceeded) {
 		return r, late
 	}
@@ -130,7 +130,7 @@ func callLoop(ctx context.Context, h host.Host, call node.Call) (engine.Reply, e
 
 // State implements apiserver.Cluster.
 func (c *Cluster) State() *ops.State {
-	s := c.state.Load()
+	s := c.bus.State()
 	out := &ops.State{
 		Taken: time.Now(), Cluster: c.static.cluster, Self: c.static.self, SelfID: c.static.id,
 		Build: c.static.build, Started: c.static.started, BuiltIn: c.static.builtIn, CIB: s.CIB, View: s.View,
@@ -146,7 +146,7 @@ func (c *Cluster) State() *ops.State {
 		names[p.ID] = p.Name
 	}
 	out.Coordinator = names[s.Coordinator]
-	now, err := c.look(context.Background()) // without an answer what was published last is shown
+	now, err := look(context.Background(), c.host) // without an answer what was published last is shown
 	out.Silence, out.SilenceWhy = now.Silence, now.Why
 	reportTolerance(out, c.file.Load().conf, now)
 	c.reportShortTimeouts(out, now)
@@ -184,7 +184,7 @@ func showLink(l engine.Link, peer string) ops.Link {
 }
 
 // CIB implements apiserver.Cluster.
-func (c *Cluster) CIB() *cib.Elem { return c.state.Load().CIB }
+func (c *Cluster) CIB() *cib.Elem { return c.bus.State().CIB }
 
 // lookTimeout is how long the loop may take to say what the links look like. It
 // ends before a display gives up; what was published last is shown then.
@@ -196,24 +196,17 @@ const historyShown = 100
 // history is what all coordinators did, newest first.
 func (c *Cluster) history() []ops.Transition {
 	var own []ops.Transition
-	for _, t := range c.state.Load().Transitions {
+	for _, t := range c.bus.State().Transitions {
 		own = append(own, c.transition(t))
 	}
 	return c.transitions.List(own)
 }
 
 // look asks the loop what the links look like now.
-func (c *Cluster) look(ctx context.Context) (node.Links, error) {
+func look(ctx context.Context, h host.Host) (node.Links, error) {
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
-	ch := make(chan node.Links, 1)
-	c.host.Inject(node.Look{Answer: func(l node.Links) { ch <- l }})
-	select {
-	case l := <-ch:
-		return l, nil
-	case <-ctx.Done():
-		return node.Links{}, ctx.Err()
-	}
+	return platform.Await(ctx, platform.Real{}, func(deliver func(node.Links)) { h.Inject(node.Look{Answer: deliver}) })
 }
 
 // mergeLinks updates the published links with current measurements.
@@ -278,7 +271,7 @@ const statusPlanTimeout = 3 * time.Second
 func (c *Cluster) Status(root *cib.Elem) (*status.Cluster, error) {
 	in := sched.Input{CIB: root, Now: time.Now()}
 	var out *status.Cluster
-	if root != c.state.Load().CIB {
+	if root != c.bus.State().CIB {
 		c.compute(func() { out = sched.Unpack(in) })
 		return out, nil
 	}
@@ -315,9 +308,9 @@ func (c *Cluster) compute(work func()) {
 func (c *Cluster) Do(ctx context.Context, user string, asked ops.Request) (any, error) {
 	switch r := asked.(type) {
 	case ops.Edit:
-		return editor{c, apiserver.Admit}.edit(ctx, user, r)
+		return c.editor.Edit(ctx, user, r)
 	case ops.ReadCIB:
-		reply, err := c.ask(ctx, node.Call{User: user, Body: r})
+		reply, err := ask(ctx, c.host, node.Call{User: user, Body: r})
 		return reply.Body, err
 	case ops.Fence:
 		return c.fence(ctx, user, r)
@@ -378,11 +371,11 @@ func (c *Cluster) Do(ctx context.Context, user string, asked ops.Request) (any, 
 func (c *Cluster) change(ctx context.Context, user string, asked ops.Request) error {
 	switch r := asked.(type) {
 	case ops.AddNode:
-		return c.addNode(ctx, r.Node)
+		return c.reloader.addNode(ctx, r.Node)
 	case ops.RemoveNode:
-		return c.removeNode(ctx, user, r)
+		return c.reloader.removeNode(ctx, user, r)
 	case ops.Reload:
-		return c.reload(ctx, r)
+		return c.reloader.reload(ctx, r)
 	case ops.ReopenLog:
 		c.config.Log.Info("reopening the log file", "event", "log") // any line has that effect
 		logging.Flush(c.config.Log, logging.ExitWait)
@@ -392,13 +385,13 @@ func (c *Cluster) change(ctx context.Context, user string, asked ops.Request) er
 	case ops.CancelProcedure:
 		return c.procedures.Cancel(ctx, user, r)
 	case ops.Rekey:
-		return c.rekey(ctx)
+		return c.keys.rotate(ctx)
 	case ops.KeepSecrets:
 		return c.keepSecrets(ctx, r.Secrets)
 	case ops.JoinWitness:
-		return c.joinWitness(ctx, r)
+		return c.reloader.joinWitness(ctx, r)
 	case ops.RemoveDevice:
-		return c.removeDevice(ctx)
+		return c.reloader.removeDevice(ctx)
 	case ops.Kill:
 		return c.kill(ctx, user, r)
 	case ops.Leave:
@@ -407,7 +400,7 @@ func (c *Cluster) change(ctx context.Context, user string, asked ops.Request) er
 	case ops.DropLost:
 		return c.dropLost(ctx, user, r)
 	}
-	_, err := c.ask(ctx, node.Call{User: user, Body: asked})
+	_, err := ask(ctx, c.host, node.Call{User: user, Body: asked})
 	return err
 }
 
@@ -432,7 +425,7 @@ func (c *Cluster) recall(key string) (*ops.Transition, error) {
 			return nil, ops.Problemf(ops.NotFound, "transition %q not found; list transitions with \"mainstay history\"", key)
 		}
 	}
-	for _, t := range slices.Backward(c.state.Load().Transitions) {
+	for _, t := range slices.Backward(c.bus.State().Transitions) {
 		if t.Number == number {
 			out := c.transition(t)
 			out.Input, out.Graph = t.Input, t.Graph
@@ -440,4 +433,13 @@ func (c *Cluster) recall(key string) (*ops.Transition, error) {
 		}
 	}
 	return c.past(number)
+}
+
+// peers are the configured nodes.
+func (c *Cluster) peers() []ops.Node {
+	var out []ops.Node
+	for _, n := range c.file.Load().conf.Nodes {
+		out = append(out, ops.Node{ID: n.ID, Name: n.Name, Addrs: n.Addrs, Votes: n.Votes})
+	}
+	return out
 }

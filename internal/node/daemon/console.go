@@ -23,6 +23,7 @@ import (
 	"mainstay/internal/api/access"
 	"mainstay/internal/api/apiserver"
 	"mainstay/internal/host/hostfs"
+	"mainstay/internal/node/admission"
 	"mainstay/ops"
 )
 
@@ -139,11 +140,15 @@ func (o *console) door() *access.Gate {
 func (c *Cluster) api(links *remote.Links) *apiserver.Server {
 	server := apiserver.New(apiserver.Config{Cluster: c, Log: c.config.Log, LogFile: c.config.LogFile, Gate: c.console.door(), Probe: newProber(c).probe,
 		Deeds: c.audit.Record, Compute: c.compute, ReadStatistics: c.background.ReadStatistics,
-		AgentView: agentViewer{c}.await})
+		AgentView: func(ctx context.Context, r ops.Request) (apiserver.AgentView, error) {
+			// The loop responds to a write before it publishes the new state. After a round trip it has.
+			_, _ = look(ctx, c.host)
+			return admission.AwaitAgentView(ctx, c.bus, c.static.started, r)
+		}})
 	if c.console != nil {
 		c.console.handler = server.ConsoleHandler()
 	}
-	links.API, c.links = server.RemoteHandler, links
+	links.API = server.RemoteHandler
 	c.audit.Load() // it may say that the console is open
 	return server
 }

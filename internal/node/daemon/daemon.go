@@ -31,6 +31,7 @@ import (
 	"mainstay/internal/host/linux"
 	"mainstay/internal/node"
 	"mainstay/internal/node/background"
+	"mainstay/internal/node/platform"
 	"mainstay/internal/node/sbdwatch"
 	"mainstay/internal/node/versions"
 	"mainstay/internal/ra/inprocess"
@@ -100,18 +101,18 @@ func Run(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return unlessStopped(ctx, cfg, err)
 	}
-	outside, libs := newOutside(cfg, file.conf, self, m), newLibraries(cfg, file.conf, self.ID, m)
-	links, bg := remotes(cfg, file.conf, m), background.NewRunner(cfg.Log)
+	c, libs := newCluster(m, cfg, file.conf, self), newLibraries(cfg, file.conf, self.ID, m)
+	outside, links, bg := c.outside, c.links, c.background
 	loop, err := node.NewLoop(node.Setup{Group: outside.group(), ProcessGroups: libs.groups(), Remotes: links, Notes: noteFiles{filepath.Join(cfg.RunDir, "running"), cfg.Log}, Journal: newJournalFile(cfg, boot),
 		Self: self.ID, Conf: file.conf, ConfFile: file.path, Key: file.newest(), OldKeys: file.older(), Boot: boot, SameBoot: sameBoot, Version: likeness + cfg.Version,
-		Parallel: 2 * runtime.NumCPU(), UUID: node.NewUUID(m), Log: cfg.Log, Host: m, DiskTime: watch.FenceTime(), SBDTimeout: settings.Timeout, NoSBD: watch.InitialState().Unwatched, ToolDir: linkTools(cfg, file.conf), SecretDir: cfg.SecretDir, Inside: inside(cfg, file.conf),
-		NewestVersion: versions.New(filepath.Join(cfg.StateDir, node.VersionsDir), cfg.Log).ReadNewest,
+		Parallel: 2 * runtime.NumCPU(), UUID: node.NewUUID(m), Log: cfg.Log, Host: m, DiskTime: watch.FenceTime(), SBDTimeout: settings.Timeout, NoSBD: watch.InitialState().Unwatched, ToolDir: linkTools(cfg, file.conf), Secrets: cfg.secretStore(), Inside: inside(cfg, file.conf),
+		NewestVersion: versions.New(platform.Real{}, filepath.Join(cfg.StateDir, node.VersionsDir), cfg.Log).ReadNewest,
 		EndBoot:       func() { unmarkBoot(cfg) }, HoldsLocks: mayHoldLocks, BuiltIn: builtIn(file.conf, m).Carrier, Planner: background.NewPlanner(m, bg), Env: []string{"MAINSTAY_SOCKET=" + cfg.Socket}, Inherited: ReadAgentEnvironment(cfg.Log, settings.Devices), Elapsed: readMonotonicClock})
 	if err != nil {
 		return err
 	}
-	c := newCluster(m, cfg, file, self, loop, bg)
-	c.outside, c.libraries, c.sbdTimeouts = outside, libs, watch.Timeouts()
+	createServices(c, m, file, self, loop)
+	c.libraries, c.sbdTimeouts = libs, watch.Timeouts()
 	libs.listen(c)
 	defer libs.close()
 	listener, err := listenAPI(cfg)

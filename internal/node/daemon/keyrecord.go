@@ -2,7 +2,6 @@ package daemon
 
 import (
 	"context"
-	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,6 +15,7 @@ import (
 
 	"mainstay/internal/api/client"
 	"mainstay/internal/host/hostfs"
+	"mainstay/internal/node/rekey"
 	"mainstay/ops"
 )
 
@@ -31,15 +31,8 @@ type keyRecord struct {
 	Digests []string // the newest first
 }
 
-func digestKeys(keys [][]byte) (digests []string) {
-	for _, key := range keys {
-		digests = append(digests, fmt.Sprintf("%x", sha256.Sum256(append([]byte("mainstay key record\n"), key...))))
-	}
-	return digests
-}
-
 func recordKeys(path string, keys [][]byte, log *slog.Logger) {
-	text, err := json.Marshal(keyRecord{os.Getpid(), digestKeys(keys)})
+	text, err := json.Marshal(keyRecord{os.Getpid(), rekey.Digests(keys)})
 	if err == nil {
 		err = hostfs.WriteFile(path, text, 0o600)
 	}
@@ -47,12 +40,6 @@ func recordKeys(path string, keys [][]byte, log *slog.Logger) {
 		_ = os.Remove(path) // an outdated record would be believed
 		log.Warn("cannot record which authentication keys are in use", "error", err)
 	}
-}
-
-// recordKeysInUse runs in the loop.
-func (c *Cluster) recordKeysInUse() {
-	keys := c.file.Load().keys
-	c.queue.Add(func() { recordKeys(filepath.Join(c.config.RunDir, keyRecordFile), keys, c.config.Log) })
 }
 
 var errKeyReplaced = errors.New("the authentication key on disk is not the one in use")
@@ -65,7 +52,7 @@ func compareKeys(recordPath string, keys [][]byte) (complete bool, err error) {
 	if err != nil || json.Unmarshal(text, &record) != nil || errors.Is(unix.Kill(record.PID, 0), unix.ESRCH) {
 		return false, nil
 	}
-	inUse, stored := record.Digests, digestKeys(keys)
+	inUse, stored := record.Digests, rekey.Digests(keys)
 	missing := slices.IndexFunc(inUse, func(d string) bool { return !slices.Contains(stored, d) })
 	if missing == 0 || len(inUse) == 0 && len(stored) > 0 {
 		return false, errKeyReplaced

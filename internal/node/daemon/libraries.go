@@ -71,7 +71,7 @@ func (l *libraries) close() {
 // Snapshot implements coroserver.Node.
 func (l *libraries) Snapshot() coroserver.Snapshot {
 	c := l.cluster
-	s, file := c.state.Load(), c.file.Load()
+	s, file := c.bus.State(), c.file.Load()
 	out := &ops.State{Self: c.static.self, SelfID: c.static.id, View: s.View, Quorum: c.votes(s.Quorum), Peers: c.peers()}
 	for i, p := range out.Peers {
 		out.Peers[i].Member = s.View.Has(p.ID)
@@ -82,8 +82,8 @@ func (l *libraries) Snapshot() coroserver.Snapshot {
 // Links implements coroserver.Node.
 func (l *libraries) Links(ctx context.Context) (links []ops.Link) {
 	c := l.cluster
-	now, _ := c.look(ctx) // without an answer, the published state counts
-	for _, link := range mergeLinks(c.state.Load().Links, now) {
+	now, _ := look(ctx, c.host) // without an answer, the published state counts
+	for _, link := range mergeLinks(c.bus.State().Links, now) {
 		peer, _ := c.file.Load().conf.Node(link.Node)
 		links = append(links, showLink(link, peer.Name))
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"net/netip"
 	"slices"
 	"strings"
@@ -29,8 +30,8 @@ type linkProbe struct {
 	data []byte
 }
 
-func (c *Cluster) newLinkChecker(m *linux.Machine, file *conf.Config, multicast func([]byte)) *linkcheck.Checker {
-	cfg := linkcheck.Config{Self: c.static.id, Multicast: multicast, Name: c.nameOf, Resolve: c.resolveLinks}
+func (c *reloader) newLinkChecker(m *linux.Machine, file *conf.Config) *linkcheck.Checker {
+	cfg := linkcheck.Config{Bus: c.bus, Addresses: net.InterfaceAddrs, Name: c.nameOf, Resolve: c.resolveLinks}
 	if !engine.OnCorosync(file) {
 		cfg.Send = func(link int, to string, data []byte) { m.Inject(node.Result{Value: linkProbe{link, to, data}}) }
 	}
@@ -39,7 +40,7 @@ func (c *Cluster) newLinkChecker(m *linux.Machine, file *conf.Config, multicast 
 	return checker
 }
 
-func (c *Cluster) nameOf(id member.NodeID) string {
+func (c *reloader) nameOf(id member.NodeID) string {
 	if n, ok := c.file.Load().conf.Node(id); ok {
 		return n.Name
 	}
@@ -47,14 +48,14 @@ func (c *Cluster) nameOf(id member.NodeID) string {
 }
 
 // resolveLinks returns the links of some members as this node uses them, and as it would with a file.
-func (c *Cluster) resolveLinks(text []byte, members []member.NodeID) (current, next linkcheck.Table, err error) {
+func (c *reloader) resolveLinks(text []byte, members []member.NodeID) (current, next linkcheck.Table, err error) {
 	parsed, problems := engine.ParseConfig(text, c.config.ConfigFile)
 	if conf.Failed(problems) {
 		return nil, nil, fmt.Errorf("invalid configuration: %v", problems)
 	}
 	have := c.file.Load()
 	parsed.Nodes = slices.DeleteFunc(parsed.Nodes, func(n conf.Node) bool { return !slices.Contains(members, n.ID) })
-	hosts, err := resolve(parsed, have.hosts, c.find)
+	hosts, err := resolve(parsed, have.hosts, c.config.lookup())
 	return tableOf(have.conf, members), tableOf(hosts.Place(parsed, have.conf), members), err
 }
 
@@ -68,8 +69,8 @@ func tableOf(file *conf.Config, members []member.NodeID) linkcheck.Table {
 }
 
 // verifyLinks refuses a configuration file with which the members might not reach each other.
-func (c *Cluster) verifyLinks(ctx context.Context, text []byte, parsed *conf.Config, hosts node.Hosts) error {
-	before, state := c.file.Load(), c.state.Load()
+func (c *reloader) verifyLinks(ctx context.Context, text []byte, parsed *conf.Config, hosts node.Hosts) error {
+	before, state := c.file.Load(), c.bus.State()
 	if err := c.checkSubnets(before.conf, hosts.Place(parsed, before.conf)); err != nil {
 		return err
 	}
@@ -96,14 +97,14 @@ func (c *Cluster) verifyLinks(ctx context.Context, text []byte, parsed *conf.Con
 		return &ops.Problem{Kind: ops.Unsafe, Msg: "the new links do not work, so the cluster keeps its current configuration", Details: problems,
 			Remedy: "correct the addresses, or configure them on the hosts first (\"ip address\"), and check the routes and firewalls; if you edited " +
 				c.config.ConfigFile + ", correct it before this node's daemon restarts"}
-	case string(c.file.Load().text) != string(before.text) || !slices.Equal(c.state.Load().View.Members, state.View.Members):
+	case string(c.file.Load().text) != string(before.text) || !slices.Equal(c.bus.State().View.Members, state.View.Members):
 		return &ops.Problem{Kind: ops.Unavailable, Msg: "the membership or the configuration file changed while the new links were being verified", Remedy: "try again"}
 	}
 	return nil
 }
 
 // checkSubnets refuses addresses that belong to another link, also those of offline nodes.
-func (c *Cluster) checkSubnets(current, next *conf.Config) error {
+func (c *reloader) checkSubnets(current, next *conf.Config) error {
 	var ids []member.NodeID
 	for _, n := range current.Nodes {
 		if _, stays := next.Node(n.ID); stays {
@@ -123,7 +124,7 @@ func (c *Cluster) checkSubnets(current, next *conf.Config) error {
 
 // findFloatingAddresses describes the new link addresses that belong to a resource. Such a link
 // works only until the resource moves.
-func (c *Cluster) findFloatingAddresses(root *cib.Elem, current, next linkcheck.Table) (problems []string) {
+func (c *reloader) findFloatingAddresses(root *cib.Elem, current, next linkcheck.Table) (problems []string) {
 	for ip, resource := range reach.FloatingAddresses(root, time.Now()) {
 		isResource := func(endpoint string) bool {
 			at, err := netip.ParseAddrPort(endpoint)
@@ -141,12 +142,12 @@ func (c *Cluster) findFloatingAddresses(root *cib.Elem, current, next linkcheck.
 
 // checkOwnAddresses refuses a file that was applied while this node was offline, and so could not
 // be verified here, if it gives this node an address that it does not have.
-func (c *Cluster) checkOwnAddresses(text []byte) error {
+func (c *reloader) checkOwnAddresses(text []byte) error {
 	current, next, err := c.resolveLinks(text, []member.NodeID{c.static.id})
 	if err != nil {
 		return err
 	}
-	if problems := linkcheck.MissingAddresses(c.static.id, current, next); len(problems) > 0 {
+	if problems := c.linkCheck.MissingAddresses(current, next); len(problems) > 0 {
 		return errors.New("this node " + strings.Join(problems, ", and "))
 	}
 	return nil
@@ -154,14 +155,14 @@ func (c *Cluster) checkOwnAddresses(text []byte) error {
 
 // describeAddresses returns the problems of the link addresses that the daemon uses. It looks up
 // no names.
-func (c *Cluster) describeAddresses(file *configFile) (out []ops.AddressProblem) {
+func (c *reloader) describeAddresses(file *configFile) (out []ops.AddressProblem) {
 	written, _ := engine.ParseConfig(file.text, file.path) // file.conf lacks the host names
 	for i, n := range written.Nodes {
 		written.Nodes[i].Name = c.nameOf(n.ID)
 	}
 	facts := nameFacts(file.hosts, nil)
 	facts.Self = c.nameOf(c.static.id)
-	if root := c.state.Load().CIB; root != nil {
+	if root := c.bus.State().CIB; root != nil {
 		c.background.Run(func() { facts.Floating = reach.FloatingAddresses(root, time.Now()) })
 	}
 	hostnet.Observe(written, &facts)

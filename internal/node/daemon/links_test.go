@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"mainstay/cib"
@@ -69,7 +70,7 @@ func TestLinkOnAResourceAddressIsRefused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var c Cluster
+	c := reloader{file: new(atomic.Pointer[configFile])}
 	c.file.Store(&configFile{conf: &conf.Config{Nodes: []conf.Node{{ID: 1, Name: "n1"}}}})
 	got := c.findFloatingAddresses(root, linkcheck.Table{1: {"10.0.0.1:5405"}}, linkcheck.Table{1: {"10.0.0.9:5405"}})
 	if want := []string{"n1 cannot use 10.0.0.9, which is the address of the resource vip"}; !slices.Equal(got, want) {

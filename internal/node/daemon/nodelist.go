@@ -4,27 +4,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"mainstay/conf"
-	"mainstay/intent"
+	"mainstay/internal/adapter/device"
 	"mainstay/internal/adapter/setup"
 	"mainstay/internal/node"
-	"mainstay/internal/pure/evidence"
+	"mainstay/internal/node/admission"
 	"mainstay/ops"
 )
 
-// peers are the configured nodes.
-func (c *Cluster) peers() []ops.Node {
-	var out []ops.Node
-	for _, n := range c.file.Load().conf.Nodes {
-		out = append(out, ops.Node{ID: n.ID, Name: n.Name, Addrs: n.Addrs, Votes: n.Votes})
-	}
-	return out
-}
-
-func (c *Cluster) addNode(ctx context.Context, n ops.Node) error {
+func (c *reloader) addNode(ctx context.Context, n ops.Node) error {
 	c.awaitMembers(ctx)
 	have, err := c.nodeList()
 	if err != nil {
@@ -43,13 +33,13 @@ const membersWithin = 10 * time.Second
 
 // awaitMembers waits until all configured nodes are members, so that none misses a
 // change of the node list. Some may be off for good: then it is made without them.
-func (c *Cluster) awaitMembers(ctx context.Context) {
+func (c *reloader) awaitMembers(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, membersWithin)
 	defer cancel()
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
 	for {
-		view, missing := c.state.Load().View, false
+		view, missing := c.bus.State().View, false
 		for _, n := range c.file.Load().conf.Nodes {
 			missing = missing || !view.Has(n.ID)
 		}
@@ -66,53 +56,24 @@ func (c *Cluster) awaitMembers(ctx context.Context) {
 
 // nodeList is the configuration file to be changed: the one in force, on Corosync the
 // one on the disk, which other programs change too.
-func (c *Cluster) nodeList() ([]byte, error) {
+func (c *reloader) nodeList() ([]byte, error) {
 	if c.outside == nil {
 		return c.file.Load().text, nil
 	}
 	return setup.ReadConfig(c.config.configPath())
 }
 
-// removeNode takes a node out of the nodelist. The CIB forgets the node, too: one that nobody
-// has seen since all daemons started would have to be fenced. One that is out of the
-// node list already, by Corosync's own tools for instance, is only forgotten.
-func (c *Cluster) removeNode(ctx context.Context, user string, r ops.RemoveNode) error {
-	name := r.Node
-	n, inForce := c.file.Load().conf.ByName(name)
-	state := c.state.Load()
-	if inForce && state.View.Has(n.ID) {
-		return &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("cannot remove node %s while it is online: stop its daemon first", name),
-			Remedy: fmt.Sprintf("on %s, run \"systemctl disable --now mainstay\", which moves its resources to other nodes; then repeat this command", name)}
-	}
-	if evidence.IsInUse(state.CIB, name) {
-		return refuseIfConfigured(state.CIB, name)
-	}
-	confirm := func() error {
-		_, err := c.ask(ctx, node.Call{User: user, Body: ops.ConfirmOff{Node: name}})
-		return err
-	}
-	if err := admitRemoval(ctx, r, c.state.Load, confirm); err != nil {
-		return err
-	}
-	if inForce || !slices.Contains(intent.Nodes(state.CIB), name) {
-		listed := name
-		if n.Unnamed {
-			listed = n.FirstAddr()
-		}
-		if err := c.unlist(ctx, listed, inForce, r.Force); err != nil {
+func (c *reloader) removeNode(ctx context.Context, user string, r ops.RemoveNode) error {
+	return admission.Remover{Bus: c.bus, File: c.file.Load().conf, Unlist: c.unlist,
+		Submit: func(ctx context.Context, user string, request ops.Request) error {
+			_, err := ask(ctx, c.host, node.Call{User: user, Body: request})
 			return err
-		}
-	}
-	edit := ops.Edit{Edits: intent.WithoutNode(name), Client: "node remove", Force: r.Force}
-	if _, err := c.ask(ctx, node.Call{Body: edit}); err != nil {
-		return fmt.Errorf("node %s was removed from the nodelist but is still in the CIB; repeat the removal: %w", name, err)
-	}
-	return nil
+		}}.Remove(ctx, user, r)
 }
 
 // unlist takes a node out of the node list on all members. inForce tells whether it is
 // in the list that is in force.
-func (c *Cluster) unlist(ctx context.Context, name string, inForce, force bool) error {
+func (c *reloader) unlist(ctx context.Context, name string, inForce, force bool) error {
 	text, err := c.nodeList()
 	if err != nil {
 		return err
@@ -131,4 +92,40 @@ func (c *Cluster) unlist(ctx context.Context, name string, inForce, force bool) 
 		p.Remedy += "; then repeat this command to remove the node from the CIB"
 	}
 	return err
+}
+
+// joinWitness makes a witness know this cluster, and names it in every member's
+// configuration.
+func (c *reloader) joinWitness(ctx context.Context, r ops.JoinWitness) error {
+	token, err := device.ParseToken(r.Token)
+	if err != nil {
+		return &ops.Problem{Kind: ops.Invalid, Msg: err.Error(), Remedy: "get a token by running \"mainstay witness invite\" on the quorum device server"}
+	}
+	file := c.file.Load()
+	if file.newest() == nil {
+		return &ops.Problem{Kind: ops.Invalid, Msg: "the quorum device server requires an authentication key, but this cluster does not have one", Remedy: makeKey}
+	}
+	n := conf.Net{Host: token.Addrs[0], Port: token.Port, Algorithm: r.Algorithm, TieBreaker: r.TieBreaker, TLS: "required",
+		Fingerprint: fmt.Sprintf("%x", token.Fingerprint)}
+	if _, err := conf.SetDevice(file.text, n); err != nil { // before the token is spent
+		return &ops.Problem{Kind: ops.Invalid, Msg: err.Error()}
+	}
+	host, print, err := device.Enrol(ctx, token, file.conf.Totem.ClusterName, file.newest())
+	if err != nil {
+		return &ops.Problem{Kind: ops.Failed, Msg: err.Error()}
+	}
+	n.Host, n.Fingerprint = host, print
+	text, err := conf.SetDevice(c.file.Load().text, n)
+	if err != nil {
+		return &ops.Problem{Kind: ops.Invalid, Msg: err.Error()}
+	}
+	return c.spread(ctx, text)
+}
+
+func (c *reloader) removeDevice(ctx context.Context) error {
+	file := c.file.Load()
+	if file.conf.Quorum.Device == nil {
+		return ops.Problemf(ops.NotFound, "no quorum device is configured")
+	}
+	return c.spread(ctx, conf.RemoveDevice(file.text))
 }

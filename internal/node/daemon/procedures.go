@@ -1,7 +1,6 @@
 package daemon
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -13,7 +12,6 @@ import (
 
 	"mainstay/internal/adapter/hosttask"
 	"mainstay/internal/adapter/replication"
-	"mainstay/internal/adapter/secret"
 	"mainstay/internal/node/checkup"
 	"mainstay/internal/node/procedures"
 	"mainstay/internal/node/transfer"
@@ -31,10 +29,10 @@ func newTaskExecutor(stateDir, secretDir, unit string, fork func(func() error) e
 }
 
 // startProcedures creates the service behind "mainstay drill" and "mainstay patch".
-func (c *Cluster) startProcedures(multicast func([]byte)) {
-	secrets := secret.Store{Dir: cmp.Or(c.config.SecretDir, secret.Dir)}
+func (c *Cluster) startProcedures() {
+	secrets := c.config.secretStore()
 	executor := newTaskExecutor(c.config.StateDir, secrets.Dir, "mainstay.service", c.fork)
-	c.tasks = transfer.New(transfer.Config[procedure.Task]{Service: "task", Timeout: taskTimeout, Concurrent: true, Self: c.static.id, Multicast: multicast,
+	c.tasks = transfer.New(transfer.Config[procedure.Task]{Service: "task", Timeout: taskTimeout, Concurrent: true, Bus: c.bus,
 		Collect: func(ctx context.Context, t procedure.Task) ([]byte, error) {
 			switch t.Kind {
 			case procedure.Activity:
@@ -52,10 +50,10 @@ func (c *Cluster) startProcedures(multicast func([]byte)) {
 			}
 			return executor.Handle(ctx, t)
 		}})
-	c.procedures = procedures.New(procedures.Config{Self: c.static.id, Dir: c.config.StateDir, Log: c.config.Log, Secrets: secrets,
-		Ports:    func() map[string][]netip.AddrPort { return c.checkup.ListPorts() },
-		Edit:     editor{c, admitOwn}.edit,
-		Snapshot: c.state.Load, State: c.State, Do: c.Do, Send: c.sendTask, Preparer: clouddrain.List, Background: func(work func()) { c.background.Run(work) }})
+	c.procedures = procedures.New(procedures.Config{Bus: c.bus, Dir: c.config.StateDir, Log: c.config.Log, Secrets: secrets,
+		Ports: func() map[string][]netip.AddrPort { return c.checkup.ListPorts() },
+		Edit:  c.editor.EditRecords,
+		State: c.State, Do: c.Do, Send: c.sendTask, Preparer: clouddrain.List, Background: func(work func()) { c.background.Run(work) }})
 }
 
 func (c *Cluster) startProcedure(ctx context.Context, user string, q ops.StartProcedure) (ops.Procedure, error) {

@@ -22,10 +22,10 @@ func (f stateQuery) run(loop *node.Loop) {
 	f(state)
 }
 
-func (c *Cluster) newQueries(multicast func([]byte)) *query.Service {
-	return query.New(query.Config{Self: c.static.id, Multicast: multicast, State: c.state.Load, Echo: c.secrets.AwaitReceipt,
+func (c *Cluster) newQueries() *query.Service {
+	return query.New(query.Config{Bus: c.bus, Echo: c.secrets.AwaitReceipt,
 		Lockspaces: hostfs.ReadLockspaces,
-		Keys:       keyRotation{c}.describeOwn,
+		Keys:       func() query.KeyState { return c.keys.service.Describe() },
 		Inspect:    func(f func(engine.State)) { c.host.Inject(node.Result{Value: stateQuery(f)}) },
 		Name: func(id member.NodeID) string {
 			n, _ := c.file.Load().conf.Node(id)
@@ -49,12 +49,12 @@ func (c *Cluster) ping(ctx context.Context, name string) (ops.Pong, error) {
 const lockspaceTimeout = 5 * time.Second
 
 func (c *Cluster) ensureFenced(ctx context.Context, user string, r ops.EnsureFenced) (any, error) {
-	if _, err := c.ask(ctx, node.Call{User: user, Body: ops.ReadCIB{}}); err != nil {
+	if _, err := ask(ctx, c.host, node.Call{User: user, Body: ops.ReadCIB{}}); err != nil {
 		return nil, err
 	}
 	limited, cancel := context.WithTimeout(ctx, lockspaceTimeout)
 	defer cancel()
 	request := engine.EnsureFenced{EnsureFenced: r, HoldsNoLocks: c.queries.HoldsNoLocks(limited, r.NodeID)}
-	reply, err := c.ask(ctx, node.Call{User: user, Body: request})
+	reply, err := ask(ctx, c.host, node.Call{User: user, Body: request})
 	return reply.Body, err
 }

@@ -8,19 +8,45 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"time"
 
 	"mainstay/conf"
 	"mainstay/engine"
 	"mainstay/internal/adapter/setup"
+	"mainstay/internal/host"
 	"mainstay/internal/host/hostfs"
 	"mainstay/internal/node"
+	"mainstay/internal/node/admission"
+	"mainstay/internal/node/background"
+	"mainstay/internal/node/bus"
+	"mainstay/internal/node/confsync"
+	"mainstay/internal/node/linkcheck"
+	"mainstay/internal/node/workqueue"
 	"mainstay/ops"
 )
 
+// reloader changes the configuration file on all members, and applies it on this one.
+type reloader struct {
+	config     Config
+	static     static
+	host       host.Host
+	bus        *bus.Bus
+	file       *atomic.Pointer[configFile]
+	queue      *workqueue.Queue
+	background *background.Runner
+	ended      <-chan struct{}
+
+	keys      *keyring
+	arbiter   *arbiter
+	outside   *outside
+	syncer    *confsync.Syncer
+	linkCheck *linkcheck.Checker
+}
+
 // learnNames has nodes that the file does not name be called as they said. It runs in
 // the loop.
-func (c *Cluster) learnNames(loop *node.Loop, s engine.State) {
+func (c *reloader) learnNames(loop *node.Loop, s engine.State) {
 	have := *c.file.Load()
 	if next := node.WithNames(have.conf, c.static.id, node.NamesFromCIB(s.CIB)); next != have.conf {
 		have.conf = next
@@ -32,7 +58,7 @@ func (c *Cluster) learnNames(loop *node.Loop, s engine.State) {
 // reconfigured takes over a configuration file that the cluster agreed on. It runs in
 // the loop, so what may wait is done beside it: the file is written, host names that
 // were not there before are looked up, and the key is read again. See settled.
-func (c *Cluster) reconfigured(loop *node.Loop, text string) (usable bool) {
+func (c *reloader) reconfigured(loop *node.Loop, text string) (usable bool) {
 	parsed, problems := engine.ParseConfig([]byte(text), c.config.ConfigFile)
 	if conf.Failed(problems) {
 		c.config.Log.Error("cannot parse the configuration file received from the cluster; keeping the current configuration", "problems", fmt.Sprint(problems))
@@ -70,10 +96,10 @@ const searchAgain = 5 * time.Second
 
 // search looks up the host names of a configuration, as long as some have no address and
 // it is in force; raw is what the file says.
-func (c *Cluster) search(f configFile, raw *conf.Config) {
+func (c *reloader) search(f configFile, raw *conf.Config) {
 	for {
 		var err error
-		f.hosts, err = resolve(raw, f.hosts, c.find)
+		f.hosts, err = resolve(raw, f.hosts, c.config.lookup())
 		c.host.Inject(node.Result{Value: settled{text: f.text, raw: raw, hosts: f.hosts}})
 		if err == nil {
 			return
@@ -94,7 +120,7 @@ func (c *Cluster) search(f configFile, raw *conf.Config) {
 const unwritten = "configuration file"
 
 // settle does for a configuration file what may take a while.
-func (c *Cluster) settle(f configFile) {
+func (c *reloader) settle(f configFile) {
 	if err := hostfs.WriteFile(c.config.configPath(), f.text, 0o644); err != nil {
 		c.config.Log.Error("cannot save the new configuration file", "error", err, "file", filepath.Base(c.config.ConfigFile))
 		c.host.Inject(engine.RaiseAlarm{Alarm: ops.Alarm{Kind: unwritten, Source: c.static.self,
@@ -109,7 +135,7 @@ func (c *Cluster) settle(f configFile) {
 			c.config.Log.Error("cannot read the authentication key; keeping the current key", "error", err)
 		} else {
 			s.keys = keys
-			c.shareKeys(false)
+			c.keys.shareWithoutWaiting()
 		}
 	}
 	c.host.Inject(node.Result{Value: s})
@@ -118,7 +144,7 @@ func (c *Cluster) settle(f configFile) {
 }
 
 // settled takes over what was found for the configuration in force. It runs in the loop.
-func (c *Cluster) settled(loop *node.Loop, s settled) {
+func (c *reloader) settled(loop *node.Loop, s settled) {
 	have := *c.file.Load()
 	if !bytes.Equal(have.text, s.text) {
 		return // there is a newer one, which is being settled
@@ -133,13 +159,13 @@ func (c *Cluster) settled(loop *node.Loop, s settled) {
 	}
 	c.file.Store(&have)
 	if s.keys != nil {
-		c.recordKeysInUse()
+		c.keys.recordInUse()
 	}
 	loop.Configure(have.conf)
 }
 
 // reload has all members take over this node's configuration file as it stands now.
-func (c *Cluster) reload(ctx context.Context, r ops.Reload) error {
+func (c *reloader) reload(ctx context.Context, r ops.Reload) error {
 	text, err := setup.ReadConfig(c.config.configPath())
 	if errors.Is(err, fs.ErrNotExist) && c.outside == nil {
 		text, err = c.file.Load().text, c.rewriteFile(ctx)
@@ -152,7 +178,7 @@ func (c *Cluster) reload(ctx context.Context, r ops.Reload) error {
 
 // rewriteFile saves the configuration in use in place of a file that was deleted. Unlike the
 // reload that follows, it needs no quorum.
-func (c *Cluster) rewriteFile(ctx context.Context) error {
+func (c *reloader) rewriteFile(ctx context.Context) error {
 	done := make(chan error, 1)
 	c.queue.Add(func() { // in order with the files that other nodes send
 		path, file := c.config.configPath(), c.file.Load()
@@ -184,11 +210,11 @@ func (c *Cluster) rewriteFile(ctx context.Context) error {
 
 // spread multicasts a configuration file if it can be used, and returns when it is on
 // this node's disk.
-func (c *Cluster) spread(ctx context.Context, text []byte) error {
+func (c *reloader) spread(ctx context.Context, text []byte) error {
 	return c.spreadWith(ctx, text, ops.Reload{})
 }
 
-func (c *Cluster) spreadWith(ctx context.Context, text []byte, options ops.Reload) error {
+func (c *reloader) spreadWith(ctx context.Context, text []byte, options ops.Reload) error {
 	if err := c.outside.ownFile(); err != nil {
 		return err
 	}
@@ -202,7 +228,7 @@ func (c *Cluster) spreadWith(ctx context.Context, text []byte, options ops.Reloa
 		}
 		return p
 	}
-	if err := checkDroppedNodes(c.state.Load(), c.file.Load().conf, parsed, options.Force); err != nil {
+	if err := admission.CheckDroppedNodes(c.bus.State(), c.file.Load().conf, parsed, options.Force); err != nil {
 		return err
 	}
 	var hosts node.Hosts
@@ -217,7 +243,7 @@ func (c *Cluster) spreadWith(ctx context.Context, text []byte, options ops.Reloa
 			return err
 		}
 	}
-	_, err := c.ask(ctx, node.Call{Body: engine.Reconfigure{Text: string(text)}})
+	_, err := ask(ctx, c.host, node.Call{Body: engine.Reconfigure{Text: string(text)}})
 	if err == nil {
 		c.queue.Wait(ctx)
 	}
@@ -226,15 +252,15 @@ func (c *Cluster) spreadWith(ctx context.Context, text []byte, options ops.Reloa
 
 // mayStart refuses a configuration with which a daemon that ends now could not start
 // again, though it can be read. It returns the addresses of its host names.
-func (c *Cluster) mayStart(next *conf.Config) (node.Hosts, error) {
-	have, view := c.file.Load(), c.state.Load().View
+func (c *reloader) mayStart(next *conf.Config) (node.Hosts, error) {
+	have, view := c.file.Load(), c.bus.State().View
 	for _, n := range have.conf.Nodes {
 		if _, stays := next.Node(n.ID); !stays && view.Has(n.ID) {
 			return nil, &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("node %s is online but missing from the new nodelist", n.Name),
 				Remedy: "stop its daemon and run \"mainstay node remove " + n.Name + "\""}
 		}
 	}
-	hosts, err := resolve(next, have.hosts, c.find)
+	hosts, err := resolve(next, have.hosts, c.config.lookup())
 	if err != nil {
 		return nil, &ops.Problem{Kind: ops.Invalid, Msg: err.Error()}
 	}
@@ -242,4 +268,38 @@ func (c *Cluster) mayStart(next *conf.Config) (node.Hosts, error) {
 		return nil, &ops.Problem{Kind: ops.Invalid, Msg: err.Error()}
 	}
 	return hosts, nil
+}
+
+// newSyncer creates the service that catches up with missed reloads.
+func (c *reloader) newSyncer(file configFile) *confsync.Syncer {
+	return confsync.Open(confsync.Config{StateDir: c.config.StateDir, Text: file.text, Log: c.config.Log,
+		Bus: c.bus, Queue: c.queue.Add, Passive: engine.OnCorosync(file.conf),
+		Nodes:   func() int { return len(c.file.Load().conf.Nodes) },
+		Propose: func(u confsync.Update) { c.host.Inject(node.Result{Value: u}) },
+		ReadFile: func() ([]byte, time.Time, error) {
+			info, err := os.Stat(c.config.configPath())
+			if err != nil {
+				return nil, time.Time{}, err
+			}
+			text, err := setup.ReadConfig(c.config.configPath())
+			return text, info.ModTime(), err
+		},
+		Validate: func(text []byte) error {
+			parsed, problems := engine.ParseConfig(text, c.config.ConfigFile)
+			if conf.Failed(problems) {
+				return fmt.Errorf("invalid file: %v", problems)
+			}
+			if _, err := c.mayStart(parsed); err != nil {
+				return err
+			}
+			return c.checkOwnAddresses(text)
+		}})
+}
+
+// catchUp applies a file that this node missed. It runs on the event loop.
+func (c *reloader) catchUp(loop *node.Loop, u confsync.Update) {
+	if c.syncer.Accept(u) {
+		c.config.Log.Info("adopting the configuration file that was reloaded while this node was offline", "event", "config")
+		c.reconfigured(loop, u.Text)
+	}
 }

@@ -6,13 +6,16 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"mainstay/cib"
 	"mainstay/conf"
 	"mainstay/engine"
+	"mainstay/internal/check/bustest"
 	"mainstay/internal/host"
 	"mainstay/internal/node"
+	"mainstay/internal/node/workqueue"
 	"mainstay/member"
 	"mainstay/ops"
 )
@@ -51,7 +54,7 @@ func corosyncConf(nodes string) string {
 
 // onCorosync is a cluster of a, b and c on an installed Corosync, c of which is not
 // there; Corosync lists some of them, and the file on the disk others.
-func onCorosync(t *testing.T, own bool, lists, disk string) (*Cluster, *asked) {
+func onCorosync(t *testing.T, own bool, lists, disk string) (*reloader, *asked) {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "corosync.conf")
 	if err := os.WriteFile(file, []byte(disk), 0o600); err != nil {
@@ -71,10 +74,11 @@ func onCorosync(t *testing.T, own bool, lists, disk string) (*Cluster, *asked) {
 		t.Fatal(err)
 	}
 	h := &asked{}
-	c := &Cluster{host: h, config: Config{ConfigFile: file}, outside: &outside{nil, file, reads}}
+	c := &reloader{bus: bustest.NewBus(1, nil), file: new(atomic.Pointer[configFile]), queue: new(workqueue.Queue),
+		host: h, config: Config{ConfigFile: file}, outside: &outside{nil, file, reads}}
 	c.file.Store(&configFile{conf: old, text: []byte(corosyncConf("a b c"))})
-	c.state.Store(&engine.State{CIB: root, View: member.View{Members: []member.NodeID{1, 2}}})
-	c.state.Load().Quorum.Quorate = true
+	c.bus.Publish(&engine.State{CIB: root, View: member.View{Members: []member.NodeID{1, 2}}})
+	c.bus.State().Quorum.Quorate = true
 	return c, h
 }
 

@@ -1,11 +1,13 @@
 package daemon
 
 import (
+	"cmp"
 	"context"
 	"regexp"
 	"sync"
 
 	"mainstay/engine"
+	"mainstay/internal/adapter/secret"
 	"mainstay/ops"
 )
 
@@ -31,3 +33,5 @@ func (c *Cluster) keepSecrets(ctx context.Context, list []ops.Secret) error {
 	}
 	return c.secrets.Store(ctx, list)
 }
+
+func (c Config) secretStore() secret.Store { return secret.Store{Dir: cmp.Or(c.SecretDir, secret.Dir)} }

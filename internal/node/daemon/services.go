@@ -10,51 +10,93 @@ import (
 	"mainstay/internal/host/linux"
 	"mainstay/internal/node"
 	"mainstay/internal/node/addresswatch"
+	"mainstay/internal/node/admission"
 	"mainstay/internal/node/audit"
 	"mainstay/internal/node/background"
+	"mainstay/internal/node/bus"
 	"mainstay/internal/node/confsync"
 	"mainstay/internal/node/drbdwatch"
 	"mainstay/internal/node/history"
 	"mainstay/internal/node/outages"
+	"mainstay/internal/node/platform"
+	"mainstay/internal/node/rekey"
 	"mainstay/internal/node/rollcheck"
 	"mainstay/internal/node/sbdwatch"
 	"mainstay/internal/node/secrets"
 	"mainstay/internal/node/transfer"
 	"mainstay/internal/node/users"
 	"mainstay/internal/node/versions"
-	"mainstay/member"
+	"mainstay/internal/ra/address"
 	"mainstay/ops"
 )
 
-// newCluster creates the services and connects them to the loop's hooks.
-func newCluster(h *linux.Machine, cfg Config, file configFile, self conf.Node, loop *node.Loop, bg *background.Runner) *Cluster {
-	c := &Cluster{host: h, fork: h.Fork, background: bg, config: cfg, find: cfg.lookup(), ended: make(chan struct{}), static: static{cluster: file.conf.Totem.ClusterName, self: self.Name, build: cfg.Version, builtIn: file.conf.System.Agents == builtInAgents,
-		id: self.ID, started: h.Wall()}}
-	c.watch, c.alerts = newWatchers(c.static.started), newAlerts(cfg, h.Fork)
-	multicast := func(payload []byte) { h.Inject(node.Multicast{Payload: payload}) }
-	c.secrets = secrets.New(secrets.Config{Dir: cfg.SecretDir, Self: self.ID, Log: cfg.Log, Multicast: multicast, CIB: c.CIB})
-	c.transitions = history.Open(history.Config{Dir: cfg.StateDir, Self: self.Name, Log: cfg.Log, Multicast: multicast, Queue: &c.queue, Compute: c.compute})
-	c.audit = audit.New(audit.Config{Dir: cfg.StateDir, Log: cfg.Log, Multicast: multicast, Queue: &c.queue})
-	c.versions = versions.New(filepath.Join(cfg.StateDir, node.VersionsDir), cfg.Log)
-	c.users = users.NewFinder(multicast, c.state.Load, c.lookUpLocalGroups)
-	c.checkup, c.syncer = c.newCheckup(multicast), c.newSyncer(file, multicast)
-	c.linkCheck, c.queries = c.newLinkChecker(h, file.conf, multicast), c.newQueries(multicast)
-	loop.Deliver = c.deliver
-	loop.Operating = c.checkup.Operating
+// newCluster creates what the event loop needs. createServices completes it.
+func newCluster(m *linux.Machine, cfg Config, file *conf.Config, self conf.Node) *Cluster {
+	b := bus.New(bus.Config{Platform: platform.Real{}, Self: self.ID, Log: cfg.Log,
+		Multicast: func(payload []byte) { m.Inject(node.Multicast{Payload: payload}) }})
+	return &Cluster{host: m, fork: m.Fork, config: cfg, bus: b, background: background.NewRunner(cfg.Log),
+		secrets: secrets.New(b, cfg.secretStore()), links: remotes(cfg, file, m),
+		outside: newOutside(cfg, file, self, m), ended: make(chan struct{})}
+}
+
+// createServices creates the services, which register with the bus.
+func createServices(c *Cluster, h *linux.Machine, file configFile, self conf.Node, loop *node.Loop) {
+	cfg := c.config
+	c.static = static{cluster: file.conf.Totem.ClusterName, self: self.Name, build: cfg.Version,
+		builtIn: file.conf.System.Agents == builtInAgents, id: self.ID, started: h.Wall()}
 	c.file.Store(&file)
-	c.recordKeysInUse()
-	c.support = transfer.New(transfer.Config[ops.CollectReport]{Service: "report", Timeout: reportTimeout, Self: self.ID, Multicast: multicast, Collect: c.collectReport})
-	c.deployments = transfer.New(transfer.Config[ops.DeployCloud]{Service: "openstack", Timeout: deployTimeout, Self: self.ID, Multicast: multicast, Collect: c.runDeployment})
-	c.startProcedures(multicast)
-	c.rollCheck = rollcheck.New(rollcheck.Config{Self: self.ID, Snapshot: c.state.Load, Send: c.sendTask,
+	c.editor = admission.Editor{Bus: c.bus, Node: self.Name, Compute: c.compute,
+		Submit: func(ctx context.Context, user string, r ops.Edit, tried engine.Tried) (engine.Reply, error) {
+			return ask(ctx, h, node.Call{User: user, Body: r, Tried: tried})
+		}}
+	c.watch, c.alerts = newWatchers(c.static.started), newAlerts(cfg, h.Fork)
+	c.transitions = history.Open(history.Config{Dir: cfg.StateDir, Self: self.Name, Log: cfg.Log, Bus: c.bus, Queue: &c.queue,
+		Compute: c.compute, Describe: c.transition})
+	c.audit = audit.New(audit.Config{Dir: cfg.StateDir, Log: cfg.Log, Bus: c.bus, Queue: &c.queue})
+	c.versions = versions.New(platform.Real{}, filepath.Join(cfg.StateDir, node.VersionsDir), cfg.Log)
+	c.bus.Follow(c.versions.Follow)
+	c.users = users.NewFinder(c.bus, c.lookUpLocalGroups)
+	c.checkup, c.queries = c.newCheckup(), c.newQueries()
+	c.keys, c.arbiter = newKeyring(c), &arbiter{config: cfg, host: h, self: self.ID}
+	c.reloader = &reloader{config: cfg, static: c.static, host: h, bus: c.bus, file: &c.file, queue: &c.queue,
+		background: c.background, ended: c.ended, keys: c.keys, arbiter: c.arbiter, outside: c.outside}
+	c.reloader.syncer, c.reloader.linkCheck = c.reloader.newSyncer(file), c.reloader.newLinkChecker(h, file.conf)
+	c.support = transfer.New(transfer.Config[ops.CollectReport]{Service: "report", Timeout: reportTimeout,
+		Bus: c.bus, Collect: c.collectReport})
+	c.deployments = transfer.New(transfer.Config[ops.DeployCloud]{Service: "openstack", Timeout: deployTimeout,
+		Bus: c.bus, Collect: c.runDeployment})
+	c.startProcedures()
+	c.rollCheck = rollcheck.New(rollcheck.Config{Bus: c.bus, Send: c.sendTask,
 		Report: func(r engine.ReplicasChecked) { h.Inject(r) }, Background: c.compute})
-	c.outages = outages.Start(outages.Config{Dir: cfg.StateDir, Self: self.ID, Log: cfg.Log, Now: h.Wall, Multicast: multicast, Queue: &c.queue, Background: bg.Run,
+	c.outages = outages.Start(outages.Config{Dir: cfg.StateDir, Self: self.ID, Log: cfg.Log, Now: h.Wall, Bus: c.bus, Queue: &c.queue,
+		Background:  c.background.Run,
 		LossTimeout: func() time.Duration { return c.file.Load().conf.LossTimeout() },
 		Poll:        func(done func()) { h.Inject(node.Result{Value: poll{done}}) }})
 	c.console = newConsole(c)
+	connectLoop(c, loop)
+}
+
+func newKeyring(c *Cluster) *keyring {
+	k := &keyring{config: c.config, host: c.host, file: &c.file, queue: &c.queue, links: c.links}
+	k.service = &rekey.Service{Bus: c.bus, Host: k, Queries: c.queries, Queue: &c.queue, DiskTimeout: node.DiskTimeout,
+		File: func() *conf.Config { return c.file.Load().conf }, RepeatChecks: c.checkup.RepeatChecks,
+		ReportedProblem: func(name string) (string, bool) {
+			if facts := c.checkup.Facts(c.State()).Node(name); facts != nil {
+				return facts.KeyProblem, true
+			}
+			return "", false
+		}}
+	k.recordInUse()
+	return k
+}
+
+// connectLoop sets the loop's hooks, and publishes its first state.
+func connectLoop(c *Cluster, loop *node.Loop) {
+	loop.Deliver = c.bus.Deliver
+	loop.Operating = c.checkup.Operating
 	loop.Publish = func(s engine.State, events []engine.Event) {
 		c.publish(s, events)
-		c.learnNames(loop, s)
+		c.reloader.learnNames(loop, s)
 	}
 	loop.Adopted = func(now *conf.Config) {
 		have := *c.file.Load()
@@ -62,21 +104,21 @@ func newCluster(h *linux.Machine, cfg Config, file configFile, self conf.Node, l
 		c.file.Store(&have)
 	}
 	loop.Reconfigure = func(text string) {
-		if c.reconfigured(loop, text) {
-			c.syncer.Reloaded([]byte(text))
+		if c.reloader.reconfigured(loop, text) {
+			c.reloader.syncer.Reloaded([]byte(text))
 		}
 	}
-	loop.Rekey = c.rekeyed
+	loop.Rekey = c.keys.receive
 	loop.HandleResult = func(x any) {
 		switch x := x.(type) {
 		case settled:
-			c.settled(loop, x)
-		case keyed:
-			c.keyed(loop, x)
+			c.reloader.settled(loop, x)
+		case storedKey:
+			c.keys.use(loop, x)
 		case confsync.Update:
-			c.catchUp(loop, x)
+			c.reloader.catchUp(loop, x)
 		case linkProbe:
-			h.Send(x.link, x.to, x.data)
+			c.host.Send(x.link, x.to, x.data)
 			return
 		case stateQuery:
 			x.run(loop)
@@ -87,27 +129,9 @@ func newCluster(h *linux.Machine, cfg Config, file configFile, self conf.Node, l
 		}
 		c.checkup.Recheck() // the file or the keys have changed
 	}
-	c.arbiter = &arbiter{config: cfg, host: h, self: self.ID}
 	loop.Standing = c.arbiter.standing
-	c.arbiter.configure(func() configFile { return file })
+	c.arbiter.configure(func() configFile { return *c.file.Load() })
 	c.publish(loop.State(), nil)
-	return c
-}
-
-// deliver offers a multicast message to all services. It is called by the loop.
-func (c *Cluster) deliver(from member.NodeID, payload []byte) {
-	c.secrets.Deliver(from, payload)
-	c.transitions.Deliver(payload)
-	c.audit.Deliver(payload)
-	c.users.Deliver(payload)
-	c.queries.Deliver(from, payload)
-	c.checkup.Deliver(from, payload)
-	c.syncer.Deliver(from, payload)
-	c.linkCheck.Deliver(from, payload)
-	c.outages.Deliver(from, payload)
-	c.support.Deliver(from, payload)
-	c.deployments.Deliver(from, payload)
-	c.tasks.Deliver(from, payload)
 }
 
 // poll asks the loop to confirm its state to the availability recorder.
@@ -115,20 +139,11 @@ type poll struct{ done func() }
 
 // publish is called by the loop.
 func (c *Cluster) publish(s engine.State, events []engine.Event) {
-	c.state.Store(&s)
+	c.bus.Publish(&s)
 	c.watch.tell(c.static.self, events)
 	c.stops.follow(&s)
 	c.libraries.follow()
 	c.alerts.tell(s.CIB, events)
-	c.versions.Follow(s)
-	c.secrets.Follow(s)
-	c.transitions.Follow(s, c.transition, c.static.id)
-	c.audit.Follow(s, c.static.id)
-	c.checkup.Follow(s)
-	c.syncer.Follow(s)
-	c.outages.Follow(s)
-	c.procedures.Follow(s)
-	c.rollCheck.Follow(s)
 }
 
 // startWatchers starts the goroutines that run beside the loop until ctx ends.
@@ -143,7 +158,7 @@ func (c *Cluster) startWatchers(ctx context.Context, w *sbdwatch.Watcher) {
 	go sbdwatch.ReportDiskIDs(ctx, c.CIB, func(ids engine.SBDDisks) { c.host.Inject(ids) })
 	go drbdwatch.Run(ctx, drbdwatch.Tools{Root: "/"}, drbdwatch.Config{Self: c.static.self, Log: c.config.Log, CIB: c.CIB, AwaitEvent: c.awaitEvent,
 		SetAttribute: func(ctx context.Context, change ops.SetAttribute) error {
-			_, err := c.ask(ctx, node.Call{User: "root", Body: change})
+			_, err := ask(ctx, c.host, node.Call{User: "root", Body: change})
 			return err
 		}})
 }
@@ -151,8 +166,9 @@ func (c *Cluster) startWatchers(ctx context.Context, w *sbdwatch.Watcher) {
 // watchAddresses clears the failures that network outages have caused, until ctx ends.
 func (c *Cluster) watchAddresses(ctx context.Context) {
 	addresswatch.Run(ctx, addresswatch.Config{Self: c.static.self, Log: c.config.Log, CIB: c.CIB,
+		Runtime: c.bus, Available: address.NetworkAvailable,
 		Cleanup: func(ctx context.Context, r ops.Cleanup) error {
-			_, err := c.ask(ctx, node.Call{User: "root", Body: r})
+			_, err := ask(ctx, c.host, node.Call{User: "root", Body: r})
 			return err
 		}})
 }

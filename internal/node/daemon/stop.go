@@ -45,7 +45,7 @@ func (c *Cluster) requestStop(ctx context.Context, user string, r ops.Stop) (any
 			return nil, err
 		}
 	}
-	reply, err := c.ask(ctx, node.Call{User: user, Body: r})
+	reply, err := ask(ctx, c.host, node.Call{User: user, Body: r})
 	return reply.Body, err
 }
 
@@ -118,10 +118,10 @@ func (w *stopWatch) outcome(s *engine.State) ops.Stopped {
 // awaitStop waits until nodes have left the membership or this daemon exits, and reports how each
 // of them ended.
 func (c *Cluster) awaitStop(ctx context.Context, nodes []string) (ops.Stopped, error) {
-	w := &stopWatch{nodes: nodes, self: c.static.self, earlier: c.state.Load().Fencing, inView: c.inView}
+	w := &stopWatch{nodes: nodes, self: c.static.self, earlier: c.bus.State().Fencing, inView: c.inView}
 	c.stops.all.Store(w, true)
 	defer c.stops.all.Delete(w)
-	w.observe(c.state.Load())
+	w.observe(c.bus.State())
 	tick := time.NewTicker(stopPollInterval)
 	defer tick.Stop()
 	for {
@@ -129,10 +129,10 @@ func (c *Cluster) awaitStop(ctx context.Context, nodes []string) (ops.Stopped, e
 		case <-ctx.Done():
 			return ops.Stopped{}, ctx.Err()
 		case <-c.ended:
-			return w.outcome(c.state.Load()), nil
+			return w.outcome(c.bus.State()), nil
 		case <-tick.C:
 		}
-		if s := c.state.Load(); w.finished(s) {
+		if s := c.bus.State(); w.finished(s) {
 			return w.outcome(s), nil
 		}
 	}

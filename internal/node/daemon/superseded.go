@@ -2,7 +2,6 @@ package daemon
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -14,27 +13,13 @@ import (
 	"mainstay/replica"
 )
 
-// refusal tells askers what they can do about a change that the members refused.
-func refusal(err error) error {
-	var old *replica.StaleError
-	if errors.As(err, &old) {
-		return ops.StaleProblem(old.Base, old.Have)
-	}
-	var quorum *replica.NoQuorumError
-	if errors.As(err, &quorum) {
-		return &ops.Problem{Kind: ops.NoQuorum, Msg: err.Error(),
-			Remedy: "make the change on a node that has quorum; if this is the only surviving partition, repeat the command with --force"}
-	}
-	return err
-}
-
 func (c *Cluster) lost() []ops.Lost {
-	return append([]ops.Lost{}, c.state.Load().Lost...) // an empty list is none in JSON, not null
+	return append([]ops.Lost{}, c.bus.State().Lost...) // an empty list is none in JSON, not null
 }
 
 // lostNamed finds a configuration that gave way.
 func (c *Cluster) lostNamed(name string) (ops.Lost, error) {
-	for _, l := range c.state.Load().Lost {
+	for _, l := range c.bus.State().Lost {
 		if l.Name == name {
 			return l, nil
 		}
@@ -72,6 +57,6 @@ func (c *Cluster) dropLost(ctx context.Context, user string, r ops.DropLost) err
 	if _, err := c.lostNamed(r.Name); err != nil {
 		return err
 	}
-	_, err := c.ask(ctx, node.Call{User: user, Body: r})
+	_, err := ask(ctx, c.host, node.Call{User: user, Body: r})
 	return err
 }

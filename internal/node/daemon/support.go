@@ -21,7 +21,7 @@ const reportTimeout = 45 * time.Second
 // findMember returns the ID of a node that is in this node's membership.
 func (c *Cluster) findMember(name string) (member.NodeID, error) {
 	for _, p := range c.peers() {
-		if p.Name == name && c.state.Load().View.Has(p.ID) {
+		if p.Name == name && c.bus.State().View.Has(p.ID) {
 			return p.ID, nil
 		}
 	}

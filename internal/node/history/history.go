@@ -20,6 +20,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/engine"
+	"mainstay/internal/node/bus"
 	"mainstay/internal/node/linefile"
 	"mainstay/internal/node/workqueue"
 	"mainstay/member"
@@ -33,16 +34,16 @@ type Store struct {
 	file  string
 	self  string
 	log   *slog.Logger
-	send  func(payload []byte)
+	topic *bus.Topic[news]
 	queue *workqueue.Queue
 
-	mu     sync.Mutex
-	list   []ops.Transition // by the time at which they started
-	lines  int              // in the file
-	told   time.Time        // when the newest transition that was told to others began
-	view   []member.NodeID
-	leads  bool // this node is the coordinator
-	inputs inputs
+	mu       sync.Mutex
+	list     []ops.Transition // by the time at which they started
+	lines    int              // in the file
+	told     time.Time        // when the newest transition that was told to others began
+	arrivals bus.Arrivals
+	leads    bool // this node is the coordinator
+	inputs   inputs
 }
 
 const (
@@ -54,9 +55,9 @@ const (
 	maxPerMessage = 10
 	// maxDecisions is how many decisions of one transition are told to others.
 	maxDecisions = 200
-	// messagePrefix begins a payload with news of it.
-	messagePrefix = "history\n"
-	fileName      = "history.jsonl"
+
+	topicName = "history"
+	fileName  = "history.jsonl"
 )
 
 // news is what members tell each other.
@@ -70,18 +71,21 @@ type news struct {
 
 // Config is what a Store needs from the daemon.
 type Config struct {
-	Dir       string // state directory
-	Self      string // name of this node
-	Log       *slog.Logger
-	Multicast func(payload []byte) // must not block
-	Queue     *workqueue.Queue     // for disk writes
-	Compute   func(work func())    // runs a pass over the CIB
+	Dir      string // state directory
+	Self     string // name of this node
+	Log      *slog.Logger
+	Bus      *bus.Bus
+	Queue    *workqueue.Queue  // for disk writes
+	Compute  func(work func()) // runs a pass over the CIB
+	Describe func(*engine.Transition) ops.Transition
 }
 
 // Open returns the history that earlier daemons stored. If that is unreadable, it logs a warning.
 func Open(c Config) *Store {
-	h := &Store{file: filepath.Join(c.Dir, fileName), self: c.Self, log: c.Log, queue: c.Queue, send: c.Multicast,
+	h := &Store{file: filepath.Join(c.Dir, fileName), self: c.Self, log: c.Log, queue: c.Queue,
 		inputs: inputs{dir: filepath.Join(c.Dir, "seen"), queue: c.Queue, compute: c.Compute}}
+	h.topic = bus.Open(c.Bus, topicName, h.handle)
+	c.Bus.Follow(func(s engine.State) { h.follow(s, c.Describe, c.Bus.Self) })
 	if err := h.load(); err != nil {
 		h.log.Warn("cannot read the transition history", "file", h.file, "error", err)
 	}
@@ -121,9 +125,9 @@ func (h *Store) add(t ops.Transition) bool {
 	return true
 }
 
-// Follow multicasts the transitions that began or ended on this node. After a node joins, the DC
-// also requests those that it missed. Follow runs on the event loop.
-func (h *Store) Follow(s engine.State, describe func(*engine.Transition) ops.Transition, self member.NodeID) {
+// follow multicasts the transitions that began or ended on this node. After a node joins, the DC
+// also requests those that it missed. It runs on the event loop.
+func (h *Store) follow(s engine.State, describe func(*engine.Transition) ops.Transition, self member.NodeID) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if !s.Synced {
@@ -137,12 +141,11 @@ func (h *Store) Follow(s engine.State, describe func(*engine.Transition) ops.Tra
 			h.told = t.Started
 		}
 	}
-	if joined := slices.ContainsFunc(s.View.Members, func(m member.NodeID) bool { return !slices.Contains(h.view, m) }); joined && h.leads {
+	if h.arrivals.Observe(s) && h.leads {
 		out.Ask, out.Have = true, h.have()
 	}
-	h.view = slices.Clone(s.View.Members)
 	if out.Transitions != nil || out.Began != nil || out.Ask {
-		h.multicast(out)
+		h.topic.Send(out)
 	}
 }
 
@@ -168,21 +171,7 @@ func (h *Store) have() []string {
 // name tells a transition from others with its key: a node that lost its disk counts anew.
 func name(t ops.Transition) string { return t.Key + " " + t.Started.Format(time.RFC3339Nano) }
 
-func (h *Store) multicast(n news) {
-	payload, err := json.Marshal(n)
-	if err != nil {
-		panic(err) // strings, numbers and times
-	}
-	h.send(append([]byte(messagePrefix), payload...))
-}
-
-// Deliver handles a multicast message, and ignores those of other services. It runs on the event loop.
-func (h *Store) Deliver(payload []byte) {
-	text, ours := bytes.CutPrefix(payload, []byte(messagePrefix))
-	var n news
-	if !ours || json.Unmarshal(text, &n) != nil {
-		return // of another program, or of a later version
-	}
+func (h *Store) handle(_ member.NodeID, n news) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	var fresh []ops.Transition
@@ -204,11 +193,11 @@ func (h *Store) Deliver(payload []byte) {
 	}
 	missing := slices.DeleteFunc(slices.Clone(h.share()), func(t ops.Transition) bool { return slices.Contains(n.Have, name(t)) })
 	for some := range slices.Chunk(missing, maxPerMessage) {
-		h.multicast(news{Transitions: some})
+		h.topic.Send(news{Transitions: some})
 	}
 	have := h.have()
 	if !h.leads && slices.ContainsFunc(n.Have, func(x string) bool { return !slices.Contains(have, x) }) {
-		h.multicast(news{Ask: true, Have: have})
+		h.topic.Send(news{Ask: true, Have: have})
 	}
 }
 

@@ -8,17 +8,16 @@
 package linkcheck
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"crypto/rand"
-	"encoding/json"
 	"fmt"
-	"maps"
+	"net"
 	"slices"
 	"sync"
 	"time"
 
+	"mainstay/engine"
+	"mainstay/internal/node/bus"
 	"mainstay/member"
 )
 
@@ -34,23 +33,24 @@ type Table map[member.NodeID][]string
 
 // Config is what a Checker needs from the daemon.
 type Config struct {
-	Self      member.NodeID
-	Multicast func(payload []byte) // must not block
-	Name      func(member.NodeID) string
+	Bus  *bus.Bus
+	Name func(member.NodeID) string
 	// Resolve returns the members' links as this node uses them, and as it would with a file. If it
 	// cannot look up a host name, it returns the error and the previous address.
 	Resolve func(text []byte, members []member.NodeID) (current, next Table, err error)
 	// Send sends a datagram from the daemon's own socket of a link. It is nil if the sockets are
 	// those of an installed Corosync; only addresses are checked then.
 	Send func(link int, to string, data []byte)
+	// Addresses is net.InterfaceAddrs, except in the simulator.
+	Addresses func() ([]net.Addr, error)
 
 	probeTimeout time.Duration // for tests
 }
 
 // Checker is one member's part in all checks.
 type Checker struct {
-	cfg     Config
-	leading sync.Map // ID to chan reply
+	cfg   Config
+	topic *bus.Topic[message]
 
 	mu    sync.Mutex
 	trial *trial // the latest one; nil once it has ended
@@ -74,94 +74,79 @@ type message struct {
 	Problems []string        `json:",omitempty"` // prepared, probed
 }
 
-type reply struct {
-	from member.NodeID
-	message
-}
-
-const messagePrefix = "linkcheck\n"
+const topicName = "linkcheck"
 
 // New returns a Checker.
 func New(cfg Config) *Checker {
 	cfg.probeTimeout = cmp.Or(cfg.probeTimeout, probeTimeout)
-	return &Checker{cfg: cfg}
-}
-
-func (c *Checker) send(m message) {
-	payload, err := json.Marshal(m)
-	if err != nil {
-		panic("linkcheck: cannot encode a message: " + err.Error())
-	}
-	c.cfg.Multicast(append([]byte(messagePrefix), payload...))
+	c := &Checker{cfg: cfg}
+	c.topic = bus.Open(cfg.Bus, topicName, c.handle)
+	return c
 }
 
 // Verify tries a configuration file on some members, and returns what they found wrong. A member
 // that does not respond is a problem too. The caller says whether it knows that addresses change; even if
 // it does not, another member may resolve a host name differently.
 func (c *Checker) Verify(ctx context.Context, text []byte, members []member.NodeID, changes bool) (problems []string) {
-	id, replies := rand.Text(), make(chan reply, 2*len(members))
-	c.leading.Store(id, replies)
-	defer c.leading.Delete(id)
-	defer c.send(message{ID: id, Kind: end})
-
-	c.send(message{ID: id, Kind: prepare, Text: string(text), Members: members, Changed: changes})
-	changed, problems := c.collect(ctx, replies, prepared, members)
-	if len(problems) > 0 || !changed && !changes || c.cfg.Send == nil {
-		return problems
+	request := message{Kind: prepare, Text: string(text), Members: members, Changed: changes}
+	ctx, cancel := c.cfg.Bus.WithTimeout(ctx, c.cfg.trialTimeout())
+	defer cancel()
+	err := c.cfg.Bus.InOneMembership(ctx, func(ctx context.Context, _ *engine.State) error {
+		problems = c.runRounds(ctx, request)
+		return nil
+	})
+	if err != nil {
+		return []string{"the membership is changing"}
 	}
-	c.send(message{ID: id, Kind: probe})
-	_, problems = c.collect(ctx, replies, probed, members)
 	return problems
 }
 
-// collect waits for one round's replies.
-func (c *Checker) collect(ctx context.Context, replies <-chan reply, kind string, members []member.NodeID) (changed bool, problems []string) {
-	ctx, cancel := context.WithTimeout(ctx, c.cfg.probeTimeout+replyMargin)
+func (c Config) trialTimeout() time.Duration { return 2 * (c.probeTimeout + replyMargin) }
+
+func (c *Checker) runRounds(ctx context.Context, request message) []string {
+	request.ID = c.cfg.Bus.NewID()
+	defer c.topic.Send(message{ID: request.ID, Kind: end})
+	changed, problems := c.runRound(ctx, request, prepared, request.Members)
+	if len(problems) > 0 || !changed && !request.Changed || c.cfg.Send == nil {
+		return problems
+	}
+	_, problems = c.runRound(ctx, message{ID: request.ID, Kind: probe}, probed, request.Members)
+	return problems
+}
+
+// runRound sends a request, and waits for responses of a kind.
+func (c *Checker) runRound(ctx context.Context, request message, kind string, members []member.NodeID,
+) (changed bool, problems []string) {
+	ctx, cancel := c.cfg.Bus.WithTimeout(ctx, c.cfg.probeTimeout+replyMargin)
 	defer cancel()
-	found := map[member.NodeID][]string{}
-	for _, id := range members {
-		found[id] = []string{"did not respond"}
-	}
-	for waiting := slices.Clone(members); len(waiting) > 0 && ctx.Err() == nil; {
-		select {
-		case <-ctx.Done():
-		case r := <-replies:
-			if i := slices.Index(waiting, r.from); i >= 0 && r.Kind == kind {
-				waiting, found[r.from], changed = slices.Delete(waiting, i, i+1), r.Problems, changed || r.Changed
-			}
+	// After an error, some responses are missing.
+	responses, _ := c.topic.Gather(ctx, bus.Request[message]{Message: request, From: members,
+		IsResponse: func(m message) bool { return m.ID == request.ID && m.Kind == kind }})
+	for _, id := range slices.Sorted(slices.Values(members)) {
+		r, responded := responses[id]
+		if !responded {
+			r.Problems = []string{"did not respond"}
 		}
-	}
-	for _, id := range slices.Sorted(maps.Keys(found)) {
-		for _, text := range found[id] {
+		changed = changed || r.Changed
+		for _, text := range r.Problems {
 			problems = append(problems, fmt.Sprintf("%s %s", c.cfg.Name(id), text))
 		}
 	}
 	return changed, problems
 }
 
-// Deliver handles a multicast message, and ignores those of other services. It runs on the event loop.
-func (c *Checker) Deliver(from member.NodeID, payload []byte) {
-	text, ours := bytes.CutPrefix(payload, []byte(messagePrefix))
-	var m message
-	if !ours || json.Unmarshal(text, &m) != nil {
-		return
-	}
+func (c *Checker) handle(_ member.NodeID, m message) {
 	switch t := c.current(); {
-	case m.Kind == prepared || m.Kind == probed:
-		if replies, ok := c.leading.Load(m.ID); ok {
-			select {
-			case replies.(chan reply) <- reply{from, m}:
-			default: // there is room for all that members send
-			}
-		}
-	case m.Kind == prepare && slices.Contains(m.Members, c.cfg.Self):
+	case m.Kind == prepare && slices.Contains(m.Members, c.cfg.Bus.Self):
 		t = newTrial(c.cfg, m.ID, m.Members)
 		c.replace(t)
-		go c.prepare(t, m)
+		c.cfg.Bus.Go(func() { c.prepare(t, m) })
 	case m.Kind == probe && t != nil && t.id == m.ID:
-		go t.probe(func(problems []string) { c.send(message{ID: m.ID, Kind: probed, Problems: problems}) })
+		c.cfg.Bus.Go(func() {
+			t.probe(func(problems []string) { c.topic.Send(message{ID: m.ID, Kind: probed, Problems: problems}) })
+		})
 	case m.Kind == probe:
-		c.send(message{ID: m.ID, Kind: probed, Problems: []string{interrupted}})
+		c.topic.Send(message{ID: m.ID, Kind: probed, Problems: []string{interrupted}})
 	case m.Kind == end && t != nil && t.id == m.ID:
 		c.Cancel()
 	}
@@ -169,7 +154,7 @@ func (c *Checker) Deliver(from member.NodeID, payload []byte) {
 
 func (c *Checker) prepare(t *trial, m message) {
 	changed, problems := t.prepare([]byte(m.Text), m.Changed)
-	c.send(message{ID: t.id, Kind: prepared, Changed: changed, Problems: problems})
+	c.topic.Send(message{ID: t.id, Kind: prepared, Changed: changed, Problems: problems})
 }
 
 func (c *Checker) current() *trial {

@@ -10,7 +10,9 @@ import (
 	"testing"
 	"time"
 
+	"mainstay/internal/check/bustest"
 	"mainstay/member"
+	"mainstay/protocol"
 )
 
 // lab is three members with two links on loopback addresses. The "file" is a Table in JSON.
@@ -20,8 +22,8 @@ type lab struct {
 	checkers map[member.NodeID]*Checker
 	port     int
 
-	blocked string        // the members' own sockets send nothing to endpoints that begin with this
-	deaf    member.NodeID // gets no multicasts
+	blocked string // the members' own sockets send nothing to endpoints that begin with this
+	network *bustest.Network
 	confuse func(self member.NodeID, next Table) error
 }
 
@@ -29,7 +31,7 @@ func (l *lab) at(address string) string { return fmt.Sprintf("%s:%d", address, l
 
 func newLab(t *testing.T) *lab {
 	l := &lab{t: t, current: Table{}, checkers: map[member.NodeID]*Checker{}}
-	bus := make(chan func(), 100)
+	l.network = bustest.NewNetwork(protocol.Latest, 1, 2, 3)
 	for id := member.NodeID(1); id <= 3; id++ {
 		var sockets []*net.UDPConn
 		for link := range 2 {
@@ -41,9 +43,9 @@ func newLab(t *testing.T) *lab {
 			l.port, sockets = socket.LocalAddr().(*net.UDPAddr).Port, append(sockets, socket)
 			l.current[id] = append(l.current[id], socket.LocalAddr().String())
 		}
-		c := New(Config{Self: id, probeTimeout: time.Second, Name: func(n member.NodeID) string { return "n" + n.String() },
-			Multicast: func(payload []byte) { bus <- func() { l.deliver(id, payload) } },
-			Resolve:   func(text []byte, _ []member.NodeID) (Table, Table, error) { return l.resolve(id, text) },
+		c := New(Config{probeTimeout: time.Second, Name: func(n member.NodeID) string { return "n" + n.String() },
+			Bus: l.network.Buses[id], Addresses: net.InterfaceAddrs,
+			Resolve: func(text []byte, _ []member.NodeID) (Table, Table, error) { return l.resolve(id, text) },
 			Send: func(link int, to string, data []byte) {
 				if address, err := net.ResolveUDPAddr("udp", to); err == nil && (l.blocked == "" || !strings.HasPrefix(to, l.blocked)) {
 					sockets[link].WriteToUDP(data, address)
@@ -63,25 +65,7 @@ func newLab(t *testing.T) *lab {
 			}()
 		}
 	}
-	go func() {
-		for {
-			select {
-			case deliver := <-bus:
-				deliver()
-			case <-t.Context().Done():
-				return
-			}
-		}
-	}()
 	return l
-}
-
-func (l *lab) deliver(from member.NodeID, payload []byte) {
-	for id, c := range l.checkers {
-		if id != l.deaf {
-			c.Deliver(from, payload)
-		}
-	}
 }
 
 func (l *lab) resolve(self member.NodeID, text []byte) (current, next Table, err error) {
@@ -164,7 +148,7 @@ func TestMembersResolveNamesDifferently(t *testing.T) {
 func TestUnknownIsAProblem(t *testing.T) {
 	t.Parallel()
 	l := newLab(t)
-	l.deaf = 3
+	l.network.Deaf.Store(member.NodeID(3), true)
 	l.confuse = func(self member.NodeID, _ Table) error {
 		if self == 2 {
 			return errors.New("no such host")
@@ -195,7 +179,7 @@ func TestFailedLookupMattersOnlyForAChange(t *testing.T) {
 func TestCancelReleasesSockets(t *testing.T) {
 	t.Parallel()
 	l := newLab(t)
-	l.deaf = 3 // keeps the check in its first round
+	l.network.Deaf.Store(member.NodeID(3), true) // keeps the check in its first round
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan string)
 	go func() { done <- l.verify(ctx, moveN2) }()

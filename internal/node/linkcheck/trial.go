@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"time"
 
+	"mainstay/internal/node/platform"
 	"mainstay/member"
 )
 
@@ -46,8 +47,8 @@ type path struct {
 // newTrial returns a trial that ends by itself if its leader disappears.
 func newTrial(cfg Config, id string, members []member.NodeID) *trial {
 	t := &trial{cfg: cfg, id: id, members: members, sockets: map[int]*net.UDPConn{}, heard: map[path]bool{}}
-	t.ctx, t.cancel = context.WithTimeout(context.Background(), 2*(cfg.probeTimeout+replyMargin))
-	context.AfterFunc(t.ctx, t.close)
+	t.ctx, t.cancel = context.WithCancel(context.Background())
+	cfg.Bus.AfterFunc(cfg.trialTimeout(), t.close)
 	return t
 }
 
@@ -80,8 +81,13 @@ func (t Table) Differs(other Table) bool {
 }
 
 // MissingAddresses describes the new addresses of this node that none of its interfaces has.
-func MissingAddresses(self member.NodeID, current, next Table) (problems []string) {
-	have, err := net.InterfaceAddrs()
+func (c *Checker) MissingAddresses(current, next Table) []string {
+	return c.cfg.findMissingAddresses(current, next)
+}
+
+func (c Config) findMissingAddresses(current, next Table) (problems []string) {
+	self := c.Bus.Self
+	have, err := c.Addresses()
 	if err != nil {
 		return []string{"cannot list its addresses: " + err.Error()}
 	}
@@ -113,7 +119,7 @@ func (t *trial) prepare(text []byte, changes bool) (changed bool, problems []str
 	if err != nil && (changes || next == nil || current.Differs(next)) {
 		return false, []string{"cannot use the file: " + err.Error()}
 	}
-	if problems = MissingAddresses(t.cfg.Self, current, next); len(problems) > 0 || t.cfg.Send == nil {
+	if problems = t.cfg.findMissingAddresses(current, next); len(problems) > 0 || t.cfg.Send == nil {
 		return false, problems
 	}
 	t.mu.Lock()
@@ -122,8 +128,8 @@ func (t *trial) prepare(text []byte, changes bool) (changed bool, problems []str
 		return false, []string{interrupted}
 	}
 	t.current, t.next = current, next
-	for link, endpoint := range next[t.cfg.Self] {
-		if endpoint == "" || endpoint == current.endpoint(t.cfg.Self, link) {
+	for link, endpoint := range next[t.cfg.Bus.Self] {
+		if endpoint == "" || endpoint == current.endpoint(t.cfg.Bus.Self, link) {
 			continue
 		}
 		conn, err := net.ListenPacket("udp", endpoint)
@@ -154,7 +160,7 @@ func (t *trial) listen(link int, socket *net.UDPConn) {
 // receive takes a datagram from the daemon's socket, unless that socket is going to be replaced.
 func (t *trial) receive(link int, from string, data []byte) {
 	t.mu.Lock()
-	stays := t.current.endpoint(t.cfg.Self, link) == t.next.endpoint(t.cfg.Self, link)
+	stays := t.current.endpoint(t.cfg.Bus.Self, link) == t.next.endpoint(t.cfg.Bus.Self, link)
 	t.mu.Unlock()
 	if stays {
 		t.note(link, from, data)
@@ -170,7 +176,7 @@ func (t *trial) note(link int, from string, data []byte) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, peer := range t.members {
-		if string(data) == t.formatProbe(peer, t.cfg.Self) && parseEndpoint(from) == parseEndpoint(t.next.endpoint(peer, link)) {
+		if string(data) == t.formatProbe(peer, t.cfg.Bus.Self) && parseEndpoint(from) == parseEndpoint(t.next.endpoint(peer, link)) {
 			t.heard[path{peer, link}] = true
 		}
 	}
@@ -179,17 +185,13 @@ func (t *trial) note(link int, from string, data []byte) {
 // probe sends probes until the trial ends, because others may still need them. It reports once,
 // when it has received all that it needs or its time is over.
 func (t *trial) probe(report func(problems []string)) {
-	deadline, reported := time.Now().Add(t.cfg.probeTimeout), false
-	tick := time.NewTicker(probeInterval)
-	defer tick.Stop()
+	deadline, reported := t.cfg.Bus.Now().Add(t.cfg.probeTimeout), false
 	for {
-		if problems := t.exchange(); !reported && (len(problems) == 0 || time.Now().After(deadline)) {
+		if problems := t.exchange(); !reported && (len(problems) == 0 || t.cfg.Bus.Now().After(deadline)) {
 			reported = true
 			report(problems)
 		}
-		select {
-		case <-tick.C:
-		case <-t.ctx.Done():
+		if !platform.Sleep(t.ctx, t.cfg.Bus, probeInterval, nil) {
 			if !reported {
 				report([]string{interrupted})
 			}
@@ -203,7 +205,7 @@ func (t *trial) exchange() (problems []string) {
 	t.mu.Lock()
 	current, next, heard := t.current, t.next, maps.Clone(t.heard)
 	t.mu.Unlock()
-	self := t.cfg.Self
+	self := t.cfg.Bus.Self
 	for _, peer := range t.members {
 		connected, before := peer == self, len(problems)
 		for link, own := range next[self] {
@@ -226,7 +228,7 @@ func (t *trial) exchange() (problems []string) {
 }
 
 func (t *trial) sendProbe(link int, peer member.NodeID, to string) {
-	data := []byte(t.formatProbe(t.cfg.Self, peer))
+	data := []byte(t.formatProbe(t.cfg.Bus.Self, peer))
 	socket := t.sockets[link] // constant since prepare
 	if socket == nil {
 		t.cfg.Send(link, to, data)

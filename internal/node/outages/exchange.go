@@ -1,13 +1,12 @@
 package outages
 
 import (
-	"bytes"
 	"encoding/json"
-	"fmt"
 	"slices"
 	"time"
 
 	"mainstay/availability"
+	"mainstay/internal/node/bus"
 	"mainstay/member"
 )
 
@@ -40,19 +39,14 @@ type exchange struct {
 	repeats int
 }
 
-func formatPrefix(to member.NodeID) []byte { return fmt.Appendf(nil, "availability %d\n", to) }
+const topicName = "availability"
 
-// Deliver queues a multicast message that is addressed to this service. It runs on the event loop.
-func (s *Service) Deliver(from member.NodeID, payload []byte) {
-	text, ours := bytes.CutPrefix(payload, formatPrefix(s.cfg.Self))
-	if !ours {
-		return
-	}
+func (s *Service) queueMessage(from member.NodeID, text json.RawMessage) {
 	s.enqueue(s.latest) // the reply must reach up to the present
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.messages) < maxMessages {
-		s.messages = append(s.messages, message{from: from, encoded: bytes.Clone(text)})
+		s.messages = append(s.messages, message{from: from, encoded: text})
 	}
 	s.notify()
 }
@@ -75,13 +69,7 @@ func (w *worker) handle(m message) {
 	}
 }
 
-func (w *worker) send(to member.NodeID, m message) {
-	text, err := json.Marshal(m)
-	if err != nil {
-		panic(err) // strings and integers
-	}
-	w.cfg.Multicast(append(formatPrefix(to), text...))
-}
+func (w *worker) send(to member.NodeID, m message) { w.topic.SendTo(to, bus.Encode(m)) }
 
 // planExchange schedules requests to the members that have joined, or to all if observation resumes.
 func (w *worker) planExchange(members []member.NodeID, resumed bool) {

@@ -4,6 +4,7 @@ package outages
 
 import (
 	"context"
+	"encoding/json"
 	"log/slog"
 	"slices"
 	"sync"
@@ -13,6 +14,7 @@ import (
 	"mainstay/availability"
 	"mainstay/cib"
 	"mainstay/engine"
+	"mainstay/internal/node/bus"
 	"mainstay/internal/node/workqueue"
 	"mainstay/member"
 	"mainstay/ops"
@@ -25,7 +27,7 @@ type Config struct {
 	Log         *slog.Logger
 	Now         func() time.Time
 	LossTimeout func() time.Duration
-	Multicast   func(payload []byte) // must not block
+	Bus         *bus.Bus
 	// Poll has the event loop call Sample, and then done. It must not block. Because the answer comes
 	// from the loop, a daemon whose loop hangs records no uptime.
 	Poll       func(done func())
@@ -37,6 +39,7 @@ type Config struct {
 // unpacking them comes later and does not affect the measurement.
 type Service struct {
 	cfg       Config
+	topic     *bus.Topic[json.RawMessage] // the worker decodes it
 	worker    *worker
 	wake      chan struct{}
 	queries   chan func()
@@ -88,6 +91,8 @@ const (
 func Start(cfg Config) *Service {
 	ctx, stop := context.WithCancel(context.Background())
 	s := &Service{cfg: cfg, wake: make(chan struct{}, 1), queries: make(chan func()), stop: stop, stopped: make(chan struct{}), limit: maxBatch}
+	s.topic = bus.OpenAddressed(cfg.Bus, topicName, s.queueMessage)
+	cfg.Bus.Follow(s.Follow)
 	s.worker = newWorker(s)
 	go s.worker.run(ctx)
 	return s

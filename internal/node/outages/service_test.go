@@ -12,6 +12,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/engine"
+	"mainstay/internal/check/bustest"
 	"mainstay/internal/node/workqueue"
 	"mainstay/member"
 	"mainstay/ops"
@@ -40,13 +41,13 @@ func (c *cluster) start(id member.NodeID, dir string) *Service {
 			c.services[id].Sample(c.state)
 			done()
 		},
-		Multicast: func(payload []byte) {
+		Bus: bustest.NewBus(id, func(payload []byte) {
 			c.mu.Lock()
 			defer c.mu.Unlock()
 			for _, s := range c.services {
-				s.Deliver(id, payload)
+				s.cfg.Bus.Deliver(id, payload)
 			}
-		}})
+		})})
 	c.services[id].Follow(c.state)
 	return c.services[id]
 }

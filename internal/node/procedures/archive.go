@@ -5,16 +5,16 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 
-	"mainstay/internal/host/hostfs"
+	"mainstay/internal/node/platform"
 	"mainstay/ops"
 	"mainstay/procedure"
 )
 
 // archive keeps the report of the latest procedure of each kind after it has left the CIB.
 type archive struct {
+	files platform.Files
 	dir   string
 	saved [2]string // ID and summary, which a restoration can extend; used only by save
 }
@@ -32,7 +32,7 @@ func (a *archive) save(p ops.Procedure) error {
 	}
 	text, err := json.MarshalIndent(p, "", "  ")
 	if err == nil {
-		err = hostfs.WriteFile(a.path(p.Kind), text, 0o600)
+		err = a.files.WriteFile(a.path(p.Kind), text)
 	}
 	if err == nil && p.Kind == ops.ProcedureDrill {
 		err = a.saveFailures(p)
@@ -55,12 +55,12 @@ func (a *archive) saveFailures(p ops.Procedure) error {
 	if err != nil {
 		return err
 	}
-	return hostfs.WriteFile(filepath.Join(a.dir, failuresFile), text, 0o600)
+	return a.files.WriteFile(filepath.Join(a.dir, failuresFile), text)
 }
 
 func (a *archive) loadFailures() (failed []ops.ProcedureStep, err error) {
 	path := filepath.Join(a.dir, failuresFile)
-	text, err := os.ReadFile(path)
+	text, err := a.files.ReadFile(path)
 	if err == nil {
 		err = json.Unmarshal(text, &failed)
 	}
@@ -74,7 +74,7 @@ func (a *archive) load() ([]ops.Procedure, error) {
 	out := []ops.Procedure{}
 	for _, k := range []ops.ProcedureKind{ops.ProcedurePatch, ops.ProcedureDrill} {
 		var p ops.Procedure
-		text, err := os.ReadFile(a.path(k))
+		text, err := a.files.ReadFile(a.path(k))
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		}

@@ -18,7 +18,7 @@ const lookupTimeout = 3 * time.Second
 
 // Start plans a procedure, and begins it unless the plan has obstacles or is a dry run.
 func (s *Service) Start(ctx context.Context, user string, q ops.StartProcedure) (ops.Procedure, error) {
-	if now := s.cfg.Snapshot(); now.CIB == nil || !now.Synced {
+	if now := s.cfg.Bus.State(); now.CIB == nil || !now.Synced {
 		return ops.Procedure{}, ops.Problemf(ops.Unavailable, "this node has not joined the cluster yet")
 	} else if !now.Capabilities.Procedures {
 		return ops.Procedure{}, &ops.Problem{Kind: ops.Failed, Msg: "a cluster node runs a release without drills and rolling maintenance", Remedy: "upgrade Mainstay on all nodes"}
@@ -27,10 +27,10 @@ func (s *Service) Start(ctx context.Context, user string, q ops.StartProcedure) 
 	if err != nil {
 		return ops.Procedure{}, err
 	}
-	now := time.Now().UTC()
+	now := s.cfg.Bus.Now().UTC()
 	p := procedure.Proposal{StartProcedure: q, ID: now.Format("20060102T150405.000"), User: user, State: s.cfg.State(), Now: now,
 		Findings: findings.(ops.Findings).Open(), Hosts: map[string]procedure.Result{}, Preparer: s.cfg.Preparer,
-		Sources: s.readProbeSources(), HasOlderMember: !s.cfg.Snapshot().Capabilities.Verification}
+		Sources: s.readProbeSources(), HasOlderMember: !s.cfg.Bus.State().Capabilities.Verification}
 	var tasks []procedure.Task
 	s.cfg.Background(func() { tasks = procedure.ListInspections(p.State.CIB, now) })
 	results := s.perform(ctx, tasks)
@@ -75,12 +75,12 @@ func (s *Service) Cancel(ctx context.Context, user string, q ops.CancelProcedure
 	if !q.Kill || !hasEnded {
 		return err
 	}
-	root := s.cfg.Snapshot().CIB
+	root := s.cfg.Bus.State().CIB
 	if r, _ := procedure.Read(root); r != nil && r.ID != q.ID && r.State == ops.ProgressRunning {
 		return ops.Problemf(ops.Failed, "another procedure is running; cancel that first")
 	}
 	var tasks []procedure.Task
-	s.cfg.Background(func() { tasks = procedure.ListInspections(root, time.Now()) })
+	s.cfg.Background(func() { tasks = procedure.ListInspections(root, s.cfg.Bus.Now()) })
 	for i, t := range tasks {
 		tasks[i] = procedure.Task{Kind: procedure.Kill, Node: t.Node}
 	}
@@ -100,7 +100,7 @@ func (s *Service) Cancel(ctx context.Context, user string, q ops.CancelProcedure
 
 func (s *Service) end(ctx context.Context, user, id string) error {
 	for {
-		root := s.cfg.Snapshot().CIB
+		root := s.cfg.Bus.State().CIB
 		r, err := procedure.Read(root)
 		if err != nil {
 			return err
@@ -108,7 +108,7 @@ func (s *Service) end(ctx context.Context, user, id string) error {
 		if r == nil || r.ID != id || r.State != ops.ProgressRunning {
 			return ops.Problemf(ops.NotFound, "procedure %s is not running", id)
 		}
-		if err := s.edit(ctx, user, root, r.Cancel(root, user, time.Now())); !ops.IsStale(err) || ctx.Err() != nil {
+		if err := s.edit(ctx, user, root, r.Cancel(root, user, s.cfg.Bus.Now())); !ops.IsStale(err) || ctx.Err() != nil {
 			return err
 		}
 	}
@@ -121,9 +121,9 @@ func (s *Service) List(ctx context.Context) ([]ops.Procedure, error) {
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
+	ctx, cancel := s.cfg.Bus.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
-	if r, _ := procedure.Read(s.cfg.Snapshot().CIB); r != nil {
+	if r, _ := procedure.Read(s.cfg.Bus.State().CIB); r != nil {
 		if r.State == ops.ProgressRunning {
 			r.Summary = r.Progress(s.fetchActivity(ctx))
 		}

@@ -2,10 +2,8 @@ package procedures
 
 import (
 	"encoding/json"
-	"os"
 	"path/filepath"
 
-	"mainstay/internal/host/hostfs"
 	"mainstay/ops"
 	"mainstay/procedure"
 )
@@ -18,7 +16,7 @@ func (s *Service) ListServed() []ops.Served { return s.reports.archive.loadServe
 
 // loadServed returns nothing if the file is missing or damaged, so that nothing counts as proven.
 func (a *archive) loadServed() (served []ops.Served) {
-	if text, err := os.ReadFile(filepath.Join(a.dir, servedFile)); err != nil || json.Unmarshal(text, &served) != nil {
+	if text, err := a.files.ReadFile(filepath.Join(a.dir, servedFile)); err != nil || json.Unmarshal(text, &served) != nil {
 		return nil
 	}
 	return served
@@ -29,5 +27,5 @@ func (a *archive) saveServed(p ops.Procedure) error {
 	if err != nil {
 		return err
 	}
-	return hostfs.WriteFile(filepath.Join(a.dir, servedFile), text, 0o600)
+	return a.files.WriteFile(filepath.Join(a.dir, servedFile), text)
 }

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"maps"
 	"net/netip"
+	"slices"
 	"sync"
 	"time"
 
@@ -15,6 +16,8 @@ import (
 	"mainstay/control"
 	"mainstay/engine"
 	"mainstay/internal/adapter/secret"
+	"mainstay/internal/node/bus"
+	"mainstay/internal/node/platform"
 	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/procedure"
@@ -22,12 +25,11 @@ import (
 
 // Config is what a Service needs from the daemon.
 type Config struct {
-	Self     member.NodeID
-	Dir      string // for the reports
-	Log      *slog.Logger
-	Secrets  secret.Store
-	Snapshot func() *engine.State // as last published by the loop
-	State    func() *ops.State
+	Bus     *bus.Bus
+	Dir     string // for the reports
+	Log     *slog.Logger
+	Secrets secret.Reader
+	State   func() *ops.State
 	// Do carries out an API request.
 	Do func(ctx context.Context, user string, r ops.Request) (any, error)
 	// Edit may change the records of procedures, unlike an API request.
@@ -57,7 +59,7 @@ const (
 // Service is one member's part in procedures.
 type Service struct {
 	cfg     Config
-	wake    chan struct{}
+	wake    platform.Signal
 	reports tracker
 
 	// Owned by the goroutine of Run.
@@ -73,12 +75,14 @@ type Service struct {
 
 // New returns a Service that does nothing until Run is called.
 func New(cfg Config) *Service {
-	return &Service{cfg: cfg, wake: make(chan struct{}, 1), interrupt: func() {},
-		reports: tracker{archive: archive{dir: cfg.Dir}}}
+	s := &Service{cfg: cfg, wake: platform.NewSignal(), interrupt: func() {},
+		reports: tracker{archive: archive{files: cfg.Bus, dir: cfg.Dir}}}
+	cfg.Bus.Follow(s.follow)
+	return s
 }
 
-// Follow wakes the service while there is a procedure. It runs on the event loop.
-func (s *Service) Follow(now engine.State) {
+// follow wakes the service while there is a procedure. It runs on the event loop.
+func (s *Service) follow(now engine.State) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if now.View.Ring != s.ring { // a task may be waiting for a lost node, while bans have to be lifted
@@ -91,31 +95,21 @@ func (s *Service) Follow(now engine.State) {
 	}
 	s.seen = now.CIB
 	if unsaved || procedure.Exists(now.CIB) {
-		select {
-		case s.wake <- struct{}{}:
-		default:
-		}
+		s.wake.Notify()
 	}
 }
 
 // Run returns when ctx ends.
 func (s *Service) Run(ctx context.Context) {
-	for {
-		began := time.Now()
-		var poll <-chan time.Time
-		if pause := s.round(ctx); pause > 0 {
-			poll = time.After(pause)
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(max(minInterval, min(time.Since(began), time.Second))): // leaves time to the scheduler
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-s.wake:
-		case <-poll:
+	for b := s.cfg.Bus; ctx.Err() == nil; {
+		began := b.Now()
+		pause := s.round(ctx)
+		rest := max(minInterval, min(b.Now().Sub(began), time.Second)) // leaves time to the scheduler
+		platform.Sleep(ctx, b, rest, nil)
+		if pause > 0 {
+			platform.Sleep(ctx, b, pause-rest, s.wake)
+		} else {
+			b.Wait(ctx, s.wake)
 		}
 	}
 }
@@ -123,7 +117,7 @@ func (s *Service) Run(ctx context.Context) {
 // round makes one decision, and returns the time until the next, or 0 if there is no procedure.
 func (s *Service) round(ctx context.Context) time.Duration {
 	s.saveReports()
-	now := s.cfg.Snapshot()
+	now := s.cfg.Bus.State()
 	if !procedure.Exists(now.CIB) {
 		s.leading = time.Time{}
 		return 0
@@ -139,7 +133,7 @@ func (s *Service) round(ctx context.Context) time.Duration {
 		return pause
 	}
 	if s.leading.IsZero() {
-		s.leading = time.Now()
+		s.leading = s.cfg.Bus.Now()
 	}
 	round, interrupt := context.WithCancel(ctx)
 	defer interrupt()
@@ -162,7 +156,7 @@ func (s *Service) saveReports() {
 }
 
 func (s *Service) leads(now *engine.State) bool {
-	return now.Synced && now.Coordinator == s.cfg.Self && now.Quorum.Quorate && !now.Quorum.Pending && now.Capabilities.Procedures
+	return now.Synced && now.Coordinator == s.cfg.Bus.Self && now.Quorum.Quorate && !now.Quorum.Pending && now.Capabilities.Procedures
 }
 
 // decide performs tasks until there is a decision without any. It gives up if the configuration changes.
@@ -171,11 +165,11 @@ func (s *Service) decide(ctx context.Context, configuration *cib.Elem) (*cib.Ele
 	in.Probes = s.readProbeSources()
 	for {
 		in.State = s.cfg.State()
-		now := s.cfg.Snapshot()
+		now := s.cfg.Bus.State()
 		if ctx.Err() != nil || !s.leads(now) || now.CIB.Child("configuration") != configuration {
 			return nil, procedure.Decision{}, false
 		}
-		in.State.CIB, in.Idle, in.Now = now.CIB, now.Control == control.Idle || now.Control == control.Holding, time.Now()
+		in.State.CIB, in.Idle, in.Now = now.CIB, now.Control == control.Idle || now.Control == control.Holding, s.cfg.Bus.Now()
 		var d procedure.Decision
 		s.cfg.Background(func() { d = procedure.Next(in) })
 		if len(d.Tasks) == 0 {
@@ -191,25 +185,21 @@ func (s *Service) perform(ctx context.Context, tasks []procedure.Task) map[strin
 	for _, t := range tasks {
 		byNode[t.Node] = append(byNode[t.Node], t)
 	}
-	ctx, cancel := context.WithTimeout(ctx, taskTimeout)
+	ctx, cancel := s.cfg.Bus.WithTimeout(ctx, taskTimeout)
 	defer cancel()
 	results := map[string]procedure.Result{}
 	var mu sync.Mutex
-	var nodes sync.WaitGroup
-	for _, list := range byNode {
-		nodes.Go(func() {
-			for _, t := range list {
-				r, err := s.performOne(ctx, t)
-				if err != nil {
-					r = procedure.Result{Error: err.Error()}
-				}
-				mu.Lock()
-				results[t.Key()] = r
-				mu.Unlock()
+	platform.ForEach(s.cfg.Bus, slices.Sorted(maps.Keys(byNode)), func(node string) {
+		for _, t := range byNode[node] {
+			r, err := s.performOne(ctx, t)
+			if err != nil {
+				r = procedure.Result{Error: err.Error()}
 			}
-		})
-	}
-	nodes.Wait()
+			mu.Lock()
+			results[t.Key()] = r
+			mu.Unlock()
+		}
+	})
 	return results
 }
 
@@ -245,8 +235,8 @@ func (s *Service) readProbeSources() procedure.ProbeSources {
 }
 
 func (s *Service) apply(ctx context.Context, root *cib.Elem, d procedure.Decision) {
-	if d.Cleanup != "" && time.Since(s.cleanedUp) > cleanupInterval {
-		s.cleanedUp = time.Now()
+	if d.Cleanup != "" && s.cfg.Bus.Now().Sub(s.cleanedUp) > cleanupInterval {
+		s.cleanedUp = s.cfg.Bus.Now()
 		s.request(ctx, ops.Cleanup{Resource: d.Cleanup})
 	}
 	if len(d.Edits) == 0 {
@@ -262,7 +252,7 @@ func (s *Service) apply(ctx context.Context, root *cib.Elem, d procedure.Decisio
 	}
 	s.cfg.Log.Info(d.Activity, "event", "procedure")
 	if d.Fence != nil {
-		go s.request(ctx, *d.Fence) // the result appears in the fencing history
+		s.cfg.Bus.Go(func() { s.request(ctx, *d.Fence) }) // the result appears in the fencing history
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/intent"
+	"mainstay/internal/node/platform"
 	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/procedure"
@@ -29,14 +30,14 @@ func TestReportOfTheLatestProcedure(t *testing.T) {
 			}
 		}
 		dir, ring := t.TempDir(), member.RingID{}
-		reports := &tracker{archive: archive{dir: dir}}
+		reports := &tracker{archive: archive{files: platform.Real{}, dir: dir}}
 		for event := range strings.FieldsSeq(c.history) {
 			switch event {
 			case "rejoin":
 				ring.Seq++
 			case "restart":
 				check(reports.save())
-				reports = &tracker{archive: archive{dir: dir}}
+				reports = &tracker{archive: archive{files: platform.Real{}, dir: dir}}
 			case "gone":
 				reports.observe(cib.Empty(), ring)
 			default:
@@ -58,7 +59,7 @@ func TestReportOfTheLatestProcedure(t *testing.T) {
 }
 
 func TestUnsavedReportReplacesAnEarlierOne(t *testing.T) {
-	reports := &tracker{archive: archive{dir: t.TempDir()}}
+	reports := &tracker{archive: archive{files: platform.Real{}, dir: t.TempDir()}}
 	if err := reports.archive.save(ops.Procedure{ID: "1", Kind: "patch", State: ops.ProgressPassed}); err != nil {
 		t.Fatal(err)
 	}

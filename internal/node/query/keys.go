@@ -20,7 +20,7 @@ type KeyState struct {
 // ListKeys returns an entry for each member. It is nil if that member's release cannot tell.
 func (s *Service) ListKeys(ctx context.Context) (map[member.NodeID]*KeyState, error) {
 	states := map[member.NodeID]*KeyState{}
-	return states, s.retryInEachMembership(ctx, func(ctx context.Context, state *engine.State) (err error) {
+	return states, s.ask(ctx, func(ctx context.Context, state *engine.State) (err error) {
 		var replies map[member.NodeID]message
 		if state.Capabilities.Queries {
 			replies, err = s.collect(ctx, message{To: state.View.Members, Keys: true})

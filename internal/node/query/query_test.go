@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"reflect"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -13,44 +12,27 @@ import (
 	"mainstay/control"
 	"mainstay/engine"
 	"mainstay/graph"
+	"mainstay/internal/check/bustest"
 	"mainstay/lrm"
 	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/protocol"
 )
 
-// network delivers each message to the members whose daemons are not frozen.
 type network struct {
+	*bustest.Network
 	services map[member.NodeID]*Service
-	state    atomic.Pointer[engine.State]
-	frozen   sync.Map
 	echoes   atomic.Int32
 }
 
 func newNetwork(features int) *network {
-	n := &network{services: map[member.NodeID]*Service{}}
-	n.state.Store(&engine.State{Synced: true, Features: features, Capabilities: protocol.For(features, protocol.Ring), Control: control.NotCoordinator})
-	n.install(1, 2, 3)
-	for id := member.NodeID(1); id <= 3; id++ {
-		n.services[id] = New(Config{Self: id, State: n.state.Load, Name: func(id member.NodeID) string { return "n" + id.String() },
-			Inspect: func(f func(engine.State)) { go f(*n.state.Load()) },
-			Echo:    func(context.Context, member.NodeID) error { n.echoes.Add(1); return nil },
-			Multicast: func(payload []byte) {
-				for to, s := range n.services {
-					if _, frozen := n.frozen.Load(to); !frozen {
-						s.Deliver(id, payload)
-					}
-				}
-			}})
+	n := &network{Network: bustest.NewNetwork(features, 1, 2, 3), services: map[member.NodeID]*Service{}}
+	for id, b := range n.Buses {
+		n.services[id] = New(Config{Bus: b, Name: func(id member.NodeID) string { return "n" + id.String() },
+			Inspect: func(f func(engine.State)) { go f(*b.State()) },
+			Echo:    func(context.Context, member.NodeID) error { n.echoes.Add(1); return nil }})
 	}
 	return n
-}
-
-func (n *network) install(members ...member.NodeID) {
-	s := *n.state.Load()
-	s.View.Members = members
-	s.View.Ring.Seq++
-	n.state.Store(&s)
 }
 
 func kindOf(err error) ops.ProblemKind {
@@ -69,19 +51,19 @@ func TestPingNeedsReplyOfThatNode(t *testing.T) {
 			_, err := n.services[1].Ping(ctx, node)
 			return err
 		}
-		n.frozen.Store(member.NodeID(2), true)
+		n.Deaf.Store(member.NodeID(2), true)
 		if err := errors.Join(ping(1), ping(3)); err != nil {
 			t.Errorf("healthy members: %v", err)
 		}
 		if err := ping(2); !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("silent member: %v", err)
 		}
-		time.AfterFunc(time.Second, func() { n.frozen.Clear(); n.install(1, 2, 3) })
+		time.AfterFunc(time.Second, func() { n.Deaf.Clear(); n.Install(1, 2, 3) })
 		if err := ping(2); err != nil {
 			t.Errorf("a member that missed the request and returned: %v", err)
 		}
-		n.frozen.Store(member.NodeID(2), true)
-		time.AfterFunc(time.Second, func() { n.install(1, 3) })
+		n.Deaf.Store(member.NodeID(2), true)
+		time.AfterFunc(time.Second, func() { n.Install(1, 3) })
 		if err := ping(2); kindOf(err) != ops.NotFound {
 			t.Errorf("lost member: %v", err)
 		}
@@ -96,7 +78,7 @@ func TestPingOfOlderMembers(t *testing.T) {
 	if _, err := n.services[1].ListActivations(t.Context()); kindOf(err) != ops.Failed {
 		t.Errorf("activations: %v", err)
 	}
-	n.services[1].cfg.Echo = func(context.Context, member.NodeID) error { n.install(1, 3); return nil }
+	n.services[1].cfg.Echo = func(context.Context, member.NodeID) error { n.Install(1, 3); return nil }
 	if _, err := n.services[1].Ping(t.Context(), 2); kindOf(err) != ops.NotFound {
 		t.Errorf("the wait for the echo ended because the node left: %v", err)
 	}
@@ -108,12 +90,12 @@ func TestPingOfOlderMembers(t *testing.T) {
 func TestListActivationsNeedsAllMembers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newNetwork(11)
-		n.state.Load().Activity = []lrm.Activity{{Rsc: "db", Op: "start", State: "waiting"}}
+		n.Buses[1].State().Activity = []lrm.Activity{{Rsc: "db", Op: "start", State: "waiting"}}
 		list, err := n.services[1].ListActivations(t.Context())
 		if err != nil || len(list) != 3 || !reflect.DeepEqual(list[2], ops.Activations{Node: "n3", Starts: []string{"db"}}) {
 			t.Errorf("%+v, %v", list, err)
 		}
-		n.frozen.Store(member.NodeID(3), true)
+		n.Deaf.Store(member.NodeID(3), true)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		if list, err := n.services[1].ListActivations(ctx); err == nil {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"mainstay/internal/node/platform"
 	"mainstay/member"
 	"mainstay/ops"
 )
@@ -23,7 +24,7 @@ const (
 // sees the other. A claim ends with its daemon.
 func (s *Service) ClaimRotation(ctx context.Context) (release func(), err error) {
 	if !s.rotating.CompareAndSwap(false, true) {
-		return nil, s.refuseRotation(s.cfg.Self)
+		return nil, s.refuseRotation(s.cfg.Bus.Self)
 	}
 	if err := s.awaitSoleClaim(ctx); err != nil {
 		s.rotating.Store(false)
@@ -41,18 +42,16 @@ func (s *Service) awaitSoleClaim(ctx context.Context) error {
 				Msg: "cannot reach all nodes, so the key is unchanged: " + err.Error()}
 		}
 		rivals := slices.DeleteFunc(slices.Sorted(maps.Keys(states)), func(id member.NodeID) bool {
-			return id == s.cfg.Self || states[id] == nil || !states[id].Rotating
+			return id == s.cfg.Bus.Self || states[id] == nil || !states[id].Rotating
 		})
 		if len(rivals) == 0 {
 			return nil
 		}
-		if rivals[0] < s.cfg.Self || attempt == claimAttempts {
+		if rivals[0] < s.cfg.Bus.Self || attempt == claimAttempts {
 			return s.refuseRotation(rivals[0])
 		}
-		select {
-		case <-ctx.Done():
+		if !platform.Sleep(ctx, s.cfg.Bus, claimPause, nil) {
 			return ctx.Err()
-		case <-time.After(claimPause):
 		}
 	}
 }

@@ -6,14 +6,16 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"sync"
+	"maps"
+	"slices"
 	"time"
 
 	"mainstay/cib"
 	"mainstay/control"
 	"mainstay/engine"
 	"mainstay/errand"
-	"mainstay/member"
+	"mainstay/internal/node/bus"
+	"mainstay/internal/node/platform"
 	"mainstay/ops"
 	"mainstay/procedure"
 	"mainstay/replicacheck"
@@ -26,8 +28,7 @@ const (
 
 // Config is what a Service needs from the daemon.
 type Config struct {
-	Self     member.NodeID
-	Snapshot func() *engine.State
+	Bus *bus.Bus
 	// Send has a cluster node or remote node perform a task, and returns the result as JSON.
 	Send       func(context.Context, procedure.Task) ([]byte, error)
 	Report     func(engine.ReplicasChecked)
@@ -37,49 +38,45 @@ type Config struct {
 // Service sleeps while there is no rolling restart.
 type Service struct {
 	cfg  Config
-	wake chan struct{}
+	wake platform.Signal
 	seen *cib.Elem // the resources section; owned by the event loop
 }
 
 // New returns a Service that does nothing until Run is called.
-func New(cfg Config) *Service { return &Service{cfg: cfg, wake: make(chan struct{}, 1)} }
+func New(cfg Config) *Service {
+	s := &Service{cfg: cfg, wake: platform.NewSignal()}
+	cfg.Bus.Follow(s.follow)
+	return s
+}
 
-// Follow wakes the DC's service when the resources change. It runs on the event loop.
-func (s *Service) Follow(now engine.State) {
+// follow wakes the DC's service when the resources change. It runs on the event loop.
+func (s *Service) follow(now engine.State) {
 	before := s.seen
 	s.seen = nil
-	if now.Coordinator == s.cfg.Self {
+	if now.Coordinator == s.cfg.Bus.Self {
 		s.seen = now.CIB.Path("configuration", "resources")
 	}
 	if s.seen != before {
-		select {
-		case s.wake <- struct{}{}:
-		default:
-		}
+		s.wake.Notify()
 	}
 }
 
 // Run returns when ctx ends.
 func (s *Service) Run(ctx context.Context) {
-	var poll <-chan time.Time
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-s.wake:
-		case <-poll:
-		}
-		poll = nil
-		if began := time.Now(); s.checkDue(ctx) {
-			poll = time.After(max(pollInterval, time.Since(began))) // some clients are expensive
+	b := s.cfg.Bus
+	for b.Wait(ctx, s.wake) {
+		for began := b.Now(); s.checkDue(ctx); began = b.Now() {
+			if !platform.Sleep(ctx, b, max(pollInterval, b.Now().Sub(began)), s.wake) { // some clients are expensive
+				return
+			}
 		}
 	}
 }
 
 // checkDue reports whether this node leads a rolling restart.
 func (s *Service) checkDue(ctx context.Context) (leads bool) {
-	now := s.cfg.Snapshot()
-	if now.Coordinator != s.cfg.Self {
+	now := s.cfg.Bus.State()
+	if now.Coordinator != s.cfg.Bus.Self {
 		return false
 	}
 	var check *errand.ReplicaCheck
@@ -87,29 +84,25 @@ func (s *Service) checkDue(ctx context.Context) (leads bool) {
 		e, found := errand.FindRoll(now.CIB)
 		leads = found && !e.Rolling.Ended()
 		if leads && (now.Control == control.Idle || now.Control == control.Holding) {
-			check = errand.PlanReplicaCheck(now.CIB, time.Now())
+			check = errand.PlanReplicaCheck(now.CIB, s.cfg.Bus.Now())
 		}
 	})
 	if check == nil {
 		return leads
 	}
-	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
+	ctx, cancel := s.cfg.Bus.WithTimeout(ctx, checkTimeout)
 	defer cancel()
 	check.Results = make([]ops.Replica, len(check.Probes))
 	byNode := map[string][]int{}
 	for i, p := range check.Probes {
 		byNode[p.Node] = append(byNode[p.Node], i)
 	}
-	var nodes sync.WaitGroup
-	for _, indexes := range byNode {
-		nodes.Go(func() {
-			for _, i := range indexes {
-				check.Results[i] = s.query(ctx, check.Probes[i], now.Capabilities.Procedures)
-			}
-		})
-	}
-	nodes.Wait()
-	check.At = time.Now()
+	platform.ForEach(s.cfg.Bus, slices.Sorted(maps.Keys(byNode)), func(node string) {
+		for _, i := range byNode[node] {
+			check.Results[i] = s.query(ctx, check.Probes[i], now.Capabilities.Procedures)
+		}
+	})
+	check.At = s.cfg.Bus.Now()
 	s.cfg.Report(engine.ReplicasChecked{Check: check})
 	return true
 }

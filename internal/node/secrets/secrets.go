@@ -2,21 +2,18 @@
 package secrets
 
 import (
-	"bytes"
-	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"log/slog"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"mainstay/cib"
 	"mainstay/engine"
 	"mainstay/internal/adapter/secret"
+	"mainstay/internal/node/bus"
+	"mainstay/internal/node/workqueue"
 	"mainstay/member"
 	"mainstay/ops"
 )
@@ -24,33 +21,26 @@ import (
 // Replicator keeps the secrets of all members equal. They travel in ordered multicast messages,
 // which are encrypted like all cluster traffic. Members of older releases ignore them.
 type Replicator struct {
-	store     secret.Store
-	self      member.NodeID
-	log       *slog.Logger
-	multicast func(payload []byte)
-	cib       func() *cib.Elem
+	bus   *bus.Bus
+	topic *bus.Topic[parcel]
+	store Store
+	work  workqueue.Queue // parcels reach the disk in the agreed order
 
-	mu      sync.Mutex
-	busy    bool     // somebody carries out what is in work
-	work    []parcel // in the order in which it came
-	next    int
-	waiting map[string]*delivery // by parcel
-	view    []member.NodeID
+	arrivals bus.Arrivals // belongs to the event loop
 }
 
-// Config is what a Replicator needs from the daemon.
-type Config struct {
-	Dir       string // of the secrets; "" for the default
-	Self      member.NodeID
-	Log       *slog.Logger
-	Multicast func(payload []byte) // must not block
-	CIB       func() *cib.Elem     // returns the current CIB
+// Store is a secret.Store, except in the simulator.
+type Store interface {
+	secret.Reader
+	Put(secret.Secret) error
 }
 
 // New returns a Replicator.
-func New(c Config) *Replicator {
-	return &Replicator{store: secret.Store{Dir: cmp.Or(c.Dir, secret.Dir)}, self: c.Self, log: c.Log, cib: c.CIB,
-		multicast: c.Multicast, waiting: map[string]*delivery{}}
+func New(b *bus.Bus, store Store) *Replicator {
+	k := &Replicator{bus: b, store: store, work: workqueue.Queue{Runtime: b}}
+	k.topic = bus.Open(b, topicName, k.handle)
+	b.Follow(k.follow)
+	return k
 }
 
 // parcel is what members send each other.
@@ -70,90 +60,25 @@ type receipt struct {
 	Err  string `json:",omitempty"`
 }
 
-// delivery is a parcel that this node wants receipts for.
-type delivery struct {
-	missing []member.NodeID // members that have not answered yet
-	failed  []string
-	over    chan struct{} // closed when nobody is missing
-}
-
-// lose stops waiting for the members that are chosen.
-func (d *delivery) lose(gone func(member.NodeID) bool) {
-	if len(d.missing) == 0 {
-		return
-	}
-	if d.missing = slices.DeleteFunc(d.missing, gone); len(d.missing) == 0 {
-		close(d.over)
-	}
-}
-
-// parcelMark begins a payload with a parcel.
-const parcelMark = "secrets\n"
+const topicName = "secrets"
 
 // receiptTimeout is how long a member may take to put secrets on its disk.
 const receiptTimeout = 10 * time.Second
 
-func (k *Replicator) send(p parcel) {
-	payload, err := json.Marshal(p)
-	if err != nil {
-		panic(err) // strings, numbers and times
-	}
-	k.multicast(append([]byte(parcelMark), payload...))
-}
-
-// Deliver handles a multicast message, and ignores those of other services. It runs on the event
-// loop, and leaves disk writes to another goroutine.
-func (k *Replicator) Deliver(from member.NodeID, payload []byte) {
-	text, ours := bytes.CutPrefix(payload, []byte(parcelMark))
-	var p parcel
-	if !ours || json.Unmarshal(text, &p) != nil {
-		return // of another program
-	}
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if p.Receipt != nil {
-		if d := k.waiting[p.ID]; d != nil {
-			if p.Receipt.Err != "" {
-				d.failed = append(d.failed, fmt.Sprintf("node %s: %s", p.Receipt.Node, p.Receipt.Err))
-			}
-			d.lose(func(m member.NodeID) bool { return m == p.Receipt.Node })
-		}
+func (k *Replicator) handle(from member.NodeID, p parcel) {
+	if p.Receipt != nil || from == k.bus.Self && p.ID == "" {
 		return
 	}
-	if from == k.self && p.ID == "" {
-		return
-	}
-	k.work = append(k.work, p)
-	if !k.busy {
-		k.busy = true
-		go k.carryOut()
-	}
-}
-
-// carryOut puts what came on the disk, one after the other, until nothing is left.
-func (k *Replicator) carryOut() {
-	for {
-		k.mu.Lock()
-		if len(k.work) == 0 {
-			k.busy = false
-			k.mu.Unlock()
-			return
-		}
-		p := k.work[0]
-		k.work = k.work[1:]
-		k.mu.Unlock()
-		err := k.take(p)
-		if err != nil {
-			k.log.Error("cannot store resource secrets", "event", "secrets", "error", err)
+	k.work.Add(func() {
+		r := receipt{Node: k.bus.Self}
+		if err := k.take(p); err != nil {
+			k.bus.Log.Error("cannot store resource secrets", "event", "secrets", "error", err)
+			r.Err = err.Error()
 		}
 		if p.ID != "" {
-			r := receipt{Node: k.self}
-			if err != nil {
-				r.Err = err.Error()
-			}
-			k.send(parcel{ID: p.ID, Receipt: &r})
+			k.topic.Send(parcel{ID: p.ID, Receipt: &r})
 		}
-	}
+	})
 }
 
 func (k *Replicator) take(p parcel) error {
@@ -179,12 +104,12 @@ func (k *Replicator) answerOffer(p parcel) error {
 	newer := slices.DeleteFunc(own, func(x secret.Secret) bool {
 		i := slices.IndexFunc(p.Secrets, func(o secret.Secret) bool { return o.Resource == x.Resource && o.Parameter == x.Parameter })
 		if i < 0 {
-			return !inUse(k.cib(), x)
+			return !inUse(k.bus.State().CIB, x)
 		}
 		return !x.Changed.After(p.Secrets[i].Changed)
 	})
 	if len(newer) > 0 {
-		k.send(parcel{Secrets: newer, Newer: true})
+		k.topic.Send(parcel{Secrets: newer, Newer: true})
 	}
 	return err
 }
@@ -205,72 +130,56 @@ func inUse(root *cib.Elem, x secret.Secret) bool {
 	return found
 }
 
-// Follow tracks the membership. After a node joins, the DC offers its secrets to all members.
-// Follow runs on the event loop.
-func (k *Replicator) Follow(s engine.State) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if !s.Synced || slices.Equal(k.view, s.View.Members) {
+// follow has the DC offer its secrets to all members after a node joins.
+func (k *Replicator) follow(s engine.State) {
+	if !k.arrivals.Observe(s) || len(s.View.Members) < 2 || s.Coordinator != k.bus.Self {
 		return
 	}
-	joined := slices.ContainsFunc(s.View.Members, func(m member.NodeID) bool { return !slices.Contains(k.view, m) })
-	k.view = slices.Clone(s.View.Members)
-	for _, d := range k.waiting {
-		d.lose(func(m member.NodeID) bool { return !slices.Contains(k.view, m) })
-	}
-	if !joined || len(k.view) < 2 || s.Coordinator != k.self {
-		return
-	}
-	go func() {
+	k.work.Add(func() {
 		all, err := k.store.All()
 		if err != nil {
-			k.log.Error("cannot read resource secrets", "event", "secrets", "error", err)
+			k.bus.Log.Error("cannot read resource secrets", "event", "secrets", "error", err)
 		}
-		k.send(parcel{Secrets: all, Newer: true, Offer: true})
-	}()
+		k.topic.Send(parcel{Secrets: all, Newer: true, Offer: true})
+	})
 }
 
-// AwaitReceipt sends an empty parcel, and waits until a member has acknowledged it or has left.
-// It is the only round trip that members of older releases offer.
+// AwaitReceipt sends an empty parcel, and waits until a member has acknowledged it. It is the only
+// round trip that members of older releases offer. Call it within Bus.InOneMembership.
 func (k *Replicator) AwaitReceipt(ctx context.Context, node member.NodeID) error {
-	if d := k.deliver(ctx, nil, []member.NodeID{node}); len(d.missing) > 0 {
-		return ctx.Err()
-	}
-	return nil
+	_, err := k.gatherReceipts(ctx, parcel{}, []member.NodeID{node})
+	return err
 }
 
-// deliver sends secrets, and collects the receipts of some members until ctx ends.
-func (k *Replicator) deliver(ctx context.Context, list []secret.Secret, members []member.NodeID) *delivery {
-	k.mu.Lock()
-	k.next++
-	id := fmt.Sprintf("%s.%d.%d", k.self, time.Now().UnixNano(), k.next)
-	if members == nil { // all
-		members = slices.Clone(k.view)
-	}
-	d := &delivery{missing: members, over: make(chan struct{})}
-	k.waiting[id] = d
-	k.mu.Unlock()
-	k.send(parcel{ID: id, Secrets: list})
-	select {
-	case <-d.over:
-	case <-ctx.Done():
-	}
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	delete(k.waiting, id)
-	return d
+func (k *Replicator) gatherReceipts(ctx context.Context, p parcel, from []member.NodeID,
+) (map[member.NodeID]parcel, error) {
+	p.ID = k.bus.NewID()
+	return k.topic.Gather(ctx, bus.Request[parcel]{Message: p, From: from,
+		IsResponse: func(r parcel) bool { return r.ID == p.ID && r.Receipt != nil }})
 }
 
 // spread has all members keep secrets, and waits until they do.
 func (k *Replicator) spread(ctx context.Context, list []secret.Secret) error {
-	ctx, cancel := context.WithTimeout(ctx, receiptTimeout)
+	ctx, cancel := k.bus.WithTimeout(ctx, receiptTimeout)
 	defer cancel()
-	d := k.deliver(ctx, list, nil)
-	for _, m := range d.missing {
-		d.failed = append(d.failed, fmt.Sprintf("node %s did not respond", m))
+	var failed []string
+	err := k.bus.InOneMembership(ctx, func(ctx context.Context, s *engine.State) error {
+		receipts, err := k.gatherReceipts(ctx, parcel{Secrets: list}, s.View.Members)
+		failed = nil
+		for _, id := range s.View.Members {
+			if r := receipts[id].Receipt; r == nil {
+				failed = append(failed, fmt.Sprintf("node %s did not respond", id))
+			} else if r.Err != "" {
+				failed = append(failed, fmt.Sprintf("node %s: %s", id, r.Err))
+			}
+		}
+		return err
+	})
+	if err != nil && len(failed) == 0 {
+		failed = []string{"the membership is changing"}
 	}
-	if len(d.failed) > 0 {
-		return &ops.Problem{Kind: ops.Failed, Msg: "cannot store the secrets on all nodes: " + strings.Join(d.failed, "; "),
+	if len(failed) > 0 {
+		return &ops.Problem{Kind: ops.Failed, Msg: "cannot store the secrets on all nodes: " + strings.Join(failed, "; "),
 			Remedy: "fix the problem, then run \"cibsecret sync\" on this node"}
 	}
 	return nil
@@ -281,7 +190,7 @@ func (k *Replicator) spread(ctx context.Context, list []secret.Secret) error {
 func (k *Replicator) Store(ctx context.Context, list []ops.Secret) error {
 	var out []secret.Secret
 	for _, x := range list {
-		s := secret.Secret{Resource: x.Resource, Parameter: x.Parameter, Value: []byte(x.Value), Gone: x.Gone, Changed: time.Now()}
+		s := secret.Secret{Resource: x.Resource, Parameter: x.Parameter, Value: []byte(x.Value), Gone: x.Gone, Changed: k.bus.Now()}
 		if have, err := k.store.Get(x.Resource, x.Parameter); err == nil && !s.Changed.After(have.Changed) {
 			s.Changed = have.Changed.Add(1) // the clock was set back
 		}

@@ -3,16 +3,13 @@
 package transfer
 
 import (
-	"bytes"
 	"context"
-	"crypto/rand"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"sync"
 	"sync/atomic"
 	"time"
 
+	"mainstay/internal/node/bus"
 	"mainstay/member"
 )
 
@@ -30,24 +27,16 @@ type Config[Q any] struct {
 	Service    string        // distinguishes the messages of Collectors
 	Timeout    time.Duration // limits Collect
 	Concurrent bool          // a node serves several requests at a time
-	Self       member.NodeID
-	Multicast  func(payload []byte) // must not block
+	Bus        *bus.Bus
 	// Collect makes this node's response.
 	Collect func(context.Context, Q) ([]byte, error)
 }
 
 // Collector is both the client and the server of the transfer.
 type Collector[Q any] struct {
-	cfg     Config[Q]
-	busy    atomic.Bool // this node is serving a request
-	waiting sync.Map    // mailbox to chan message
-}
-
-// mailbox identifies one end of a transfer.
-type mailbox struct {
-	id     string
-	peer   member.NodeID
-	server bool
+	cfg   Config[Q]
+	busy  atomic.Bool // this node is serving a request
+	topic *bus.Topic[message[Q]]
 }
 
 // message goes to the server if Request or Next is set, and to the client otherwise.
@@ -61,69 +50,46 @@ type message[Q any] struct {
 }
 
 // New returns a Collector.
-func New[Q any](cfg Config[Q]) *Collector[Q] { return &Collector[Q]{cfg: cfg} }
-
-func (c *Collector[Q]) formatPrefix(to member.NodeID) []byte {
-	return fmt.Appendf(nil, "%s %d\n", c.cfg.Service, to)
+func New[Q any](cfg Config[Q]) *Collector[Q] {
+	c := &Collector[Q]{cfg: cfg}
+	c.topic = bus.OpenAddressed(cfg.Bus, cfg.Service, c.handle)
+	return c
 }
 
-func (c *Collector[Q]) send(to member.NodeID, m message[Q]) {
-	text, err := json.Marshal(m)
-	if err != nil {
-		panic(err) // the request was decoded from JSON
-	}
-	c.cfg.Multicast(append(c.formatPrefix(to), text...))
-}
+func (m message[Q]) isForServer() bool { return m.Request != nil || m.Next }
 
-// Deliver handles a multicast message, and ignores those of other services. It runs on the event loop.
-func (c *Collector[Q]) Deliver(from member.NodeID, payload []byte) {
-	text, ours := bytes.CutPrefix(payload, c.formatPrefix(c.cfg.Self))
-	var m message[Q]
-	if !ours || json.Unmarshal(text, &m) != nil {
-		return
-	}
+func (c *Collector[Q]) handle(from member.NodeID, m message[Q]) {
 	if m.Request != nil {
-		go c.serve(from, m)
-	} else if inbox, ok := c.waiting.Load(mailbox{m.ID, from, m.Next}); ok {
-		select {
-		case inbox.(chan message[Q]) <- m:
-		default: // each side waits for a response before it sends again
-		}
+		c.cfg.Bus.Go(func() { c.serve(from, m) })
 	}
 }
 
-// openMailbox returns a function that waits for the next message, and one that closes the mailbox.
-func (c *Collector[Q]) openMailbox(box mailbox) (receive func(context.Context, time.Duration) (message[Q], error), closeBox func()) {
-	inbox := make(chan message[Q], 1)
-	c.waiting.Store(box, inbox)
-	return func(ctx context.Context, timeout time.Duration) (message[Q], error) {
-		select {
-		case m := <-inbox:
-			if m.Error != "" {
-				return m, errors.New(m.Error)
-			}
-			return m, nil
-		case <-time.After(timeout):
-			return message[Q]{}, fmt.Errorf("no response within %v; the node may have left the cluster or run an older release", timeout)
-		case <-ctx.Done():
-			return message[Q]{}, ctx.Err()
-		}
-	}, func() { c.waiting.Delete(box) }
+// call sends a message to the other end of a transfer, and waits for its next one.
+func (c *Collector[Q]) call(ctx context.Context, peer member.NodeID, m message[Q], timeout time.Duration,
+) (message[Q], error) {
+	limited, cancel := c.cfg.Bus.WithTimeout(ctx, timeout)
+	defer cancel()
+	response, err := c.topic.Call(limited, peer, m, func(r message[Q]) bool {
+		return r.ID == m.ID && r.isForServer() != m.isForServer()
+	})
+	switch {
+	case err != nil && limited.Err() != nil && ctx.Err() == nil:
+		err = fmt.Errorf("no response within %v; the node may have left the cluster or run an older release", timeout)
+	case response.Error != "":
+		err = errors.New(response.Error)
+	}
+	return response, err
 }
 
 // Fetch returns a member's response.
 func (c *Collector[Q]) Fetch(ctx context.Context, node member.NodeID, q Q) ([]byte, error) {
-	id := rand.Text()
-	receive, closeBox := c.openMailbox(mailbox{id, node, false})
-	defer closeBox()
-	c.send(node, message[Q]{ID: id, Request: &q})
-	if _, err := receive(ctx, replyTimeout); err != nil {
+	id := c.cfg.Bus.NewID()
+	if _, err := c.call(ctx, node, message[Q]{ID: id, Request: &q}, replyTimeout); err != nil {
 		return nil, err
 	}
 	var archive []byte
 	for timeout := c.cfg.Timeout + replyTimeout; len(archive) <= MaxArchive; timeout = replyTimeout {
-		c.send(node, message[Q]{ID: id, Next: true})
-		m, err := receive(ctx, timeout)
+		m, err := c.call(ctx, node, message[Q]{ID: id, Next: true}, timeout)
 		if err != nil {
 			return nil, err
 		}
@@ -136,34 +102,35 @@ func (c *Collector[Q]) Fetch(ctx context.Context, node member.NodeID, q Q) ([]by
 
 func (c *Collector[Q]) serve(client member.NodeID, request message[Q]) {
 	if !c.cfg.Concurrent && !c.busy.CompareAndSwap(false, true) {
-		c.send(client, message[Q]{ID: request.ID, Error: "the node is busy with another such request"})
+		c.topic.SendTo(client, message[Q]{ID: request.ID, Error: "the node is busy with another such request"})
 		return
 	}
-	last := c.transfer(client, request)
+	rest, err := c.transfer(client, request)
 	c.busy.Store(false)
-	c.send(client, last)
+	last := message[Q]{ID: request.ID, Data: rest, Last: true}
+	if err != nil {
+		last = message[Q]{ID: request.ID, Error: err.Error()}
+	}
+	c.topic.SendTo(client, last)
 }
 
-// transfer sends all messages of a response but the last, which it returns.
-func (c *Collector[Q]) transfer(client member.NodeID, request message[Q]) message[Q] {
-	receive, closeBox := c.openMailbox(mailbox{request.ID, client, true})
-	defer closeBox()
-	c.send(client, message[Q]{ID: request.ID})
-	ctx, cancel := context.WithTimeout(context.Background(), c.cfg.Timeout)
+// transfer acknowledges a request, and sends all chunks of the response but the last, which it returns.
+func (c *Collector[Q]) transfer(client member.NodeID, request message[Q]) ([]byte, error) {
+	send := func(data []byte) error {
+		_, err := c.call(context.Background(), client, message[Q]{ID: request.ID, Data: data}, replyTimeout)
+		return err
+	}
+	if err := send(nil); err != nil {
+		return nil, err
+	}
+	ctx, cancel := c.cfg.Bus.WithTimeout(context.Background(), c.cfg.Timeout)
 	defer cancel()
-	archive, failure := c.cfg.Collect(ctx, *request.Request)
-	if failure == nil && len(archive) > MaxArchive {
-		failure = fmt.Errorf("the archive is %d bytes; the limit is %d", len(archive), MaxArchive)
+	archive, err := c.cfg.Collect(ctx, *request.Request)
+	if err == nil && len(archive) > MaxArchive {
+		err = fmt.Errorf("the archive is %d bytes; the limit is %d", len(archive), MaxArchive)
 	}
-	for {
-		_, err := receive(context.Background(), replyTimeout)
-		if err = errors.Join(failure, err); err != nil {
-			return message[Q]{ID: request.ID, Error: err.Error()}
-		}
-		if len(archive) <= chunkSize {
-			return message[Q]{ID: request.ID, Data: archive, Last: true}
-		}
-		c.send(client, message[Q]{ID: request.ID, Data: archive[:chunkSize]})
-		archive = archive[chunkSize:]
+	for ; err == nil && len(archive) > chunkSize; archive = archive[chunkSize:] {
+		err = send(archive[:chunkSize])
 	}
+	return archive, err
 }

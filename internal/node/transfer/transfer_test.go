@@ -9,22 +9,20 @@ import (
 	"testing/synctest"
 	"time"
 
+	"mainstay/internal/check/bustest"
 	"mainstay/member"
 	"mainstay/ops"
+	"mainstay/protocol"
 )
 
 func TestFetch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		archives := map[string][]byte{"large": bytes.Repeat([]byte("abc"), chunkSize), "huge": make([]byte, MaxArchive+1)}
+		n := bustest.NewNetwork(protocol.Latest, 1, 2, 3)
 		var nodes [2]*Collector[ops.CollectReport]
 		for i := range nodes {
 			self := member.NodeID(i + 1)
-			nodes[i] = New(Config[ops.CollectReport]{Service: "report", Timeout: time.Minute, Self: self,
-				Multicast: func(payload []byte) {
-					for _, n := range nodes {
-						n.Deliver(self, payload)
-					}
-				},
+			nodes[i] = New(Config[ops.CollectReport]{Service: "report", Timeout: time.Minute, Bus: n.Buses[self],
 				Collect: func(_ context.Context, q ops.CollectReport) ([]byte, error) {
 					if q.Sanitize[0] == "broken" {
 						return nil, errors.New("no space")
@@ -35,7 +33,8 @@ func TestFetch(t *testing.T) {
 		for _, c := range []struct {
 			from       member.NodeID
 			name, want string
-		}{{2, "large", ""}, {1, "large", ""}, {2, "broken", "no space"}, {2, "huge", "the limit is"}, {3, "large", "no response"}} {
+		}{{2, "large", ""}, {1, "large", ""}, {2, "broken", "no space"}, {2, "huge", "the limit is"}, {3, "large", "no response"},
+			{4, "large", "left the cluster before"}} {
 			got, err := nodes[0].Fetch(t.Context(), c.from, ops.CollectReport{Sanitize: []string{c.name}})
 			if c.want == "" && (err != nil || !bytes.Equal(got, archives[c.name])) || c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want)) {
 				t.Errorf("%+v: got %d bytes, %v", c, len(got), err)

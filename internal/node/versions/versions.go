@@ -3,6 +3,7 @@
 package versions
 
 import (
+	"bytes"
 	"compress/gzip"
 	"encoding/json"
 	"errors"
@@ -10,7 +11,6 @@ import (
 	"io"
 	"io/fs"
 	"log/slog"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -19,6 +19,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/engine"
+	"mainstay/internal/node/platform"
 	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/replica"
@@ -35,8 +36,9 @@ const (
 // Store has one gzip file per version. The description of a version is in the gzip header, so
 // listing is cheap and no index is held in memory.
 type Store struct {
-	dir string
-	log *slog.Logger
+	host platform.Platform
+	dir  string
+	log  *slog.Logger
 
 	// These belong to the event loop.
 	last   identity
@@ -74,7 +76,9 @@ type header struct {
 }
 
 // New returns the store in dir, which is created on the first write.
-func New(dir string, log *slog.Logger) *Store { return &Store{dir: dir, log: log} }
+func New(p platform.Platform, dir string, log *slog.Logger) *Store {
+	return &Store{host: p, dir: dir, log: log}
+}
 
 // Follow notes a new version of the configuration. It runs on the event loop.
 func (s *Store) Follow(state engine.State) {
@@ -94,12 +98,12 @@ func (s *Store) Follow(state engine.State) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.pending) == 0 {
-		time.AfterFunc(writeDelay, s.Flush)
+		s.host.AfterFunc(writeDelay, s.Flush)
 	}
 	if len(s.pending) == maxVersions {
 		s.pending = slices.Delete(s.pending, 0, 1)
 	}
-	s.pending = append(s.pending, snapshot{root, time.Now(), joined, state.Provenance})
+	s.pending = append(s.pending, snapshot{root, s.host.Now(), joined, state.Provenance})
 }
 
 func hasQuorum(root *cib.Elem) bool { return root.Get("have-quorum") == "1" }
@@ -157,7 +161,7 @@ func (s *Store) record(x snapshot) error {
 	}
 	if h.Quorate { // higher numbers were superseded, and the cluster will use them again
 		for _, later := range stored[at:] {
-			err = errors.Join(err, os.Remove(s.file(later)))
+			err = errors.Join(err, s.host.RemoveFile(s.file(later)))
 		}
 	}
 	return err
@@ -186,35 +190,28 @@ func (s *Store) writeFile(v cib.Version, h header, root *cib.Elem) error {
 	if err != nil {
 		return err
 	}
-	if err := os.MkdirAll(s.dir, 0o700); err != nil {
-		return err
-	}
-	temp := filepath.Join(s.dir, ".new")
-	f, err := os.OpenFile(temp, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
-	}
-	z, err := gzip.NewWriterLevel(f, gzip.BestSpeed)
+	var packed bytes.Buffer
+	z, err := gzip.NewWriterLevel(&packed, gzip.BestSpeed)
 	if err == nil {
 		z.Extra = extra
 		_, err = z.Write(replica.ConfigurationOnly(root).AppendXML(nil, false))
 		err = errors.Join(err, z.Close())
 	}
-	if err = errors.Join(err, f.Close()); err != nil {
-		return errors.Join(err, os.Remove(temp))
+	if err != nil {
+		return err
 	}
-	return os.Rename(temp, s.file(v))
+	return s.host.WriteUnsynced(s.file(v), packed.Bytes())
 }
 
 // listFiles returns the stored versions, oldest first.
 func (s *Store) listFiles() ([]cib.Version, error) {
-	entries, err := os.ReadDir(s.dir)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	names, err := s.host.ListFiles(s.dir)
+	if err != nil {
 		return nil, err
 	}
 	var out []cib.Version
-	for _, e := range entries {
-		if v, err := cib.ParseVersionNumber(strings.TrimSuffix(e.Name(), suffix)); err == nil && v.Number()+suffix == e.Name() {
+	for _, name := range names {
+		if v, err := cib.ParseVersionNumber(strings.TrimSuffix(name, suffix)); err == nil && v.Number()+suffix == name {
 			out = append(out, v)
 		}
 	}
@@ -227,11 +224,11 @@ func (s *Store) prune() error {
 	stored, err := s.listFiles()
 	var size int64
 	for i, v := range slices.Backward(stored) {
-		if info, err := os.Stat(s.file(v)); err == nil {
-			size += info.Size()
+		if n, err := s.host.FileSize(s.file(v)); err == nil {
+			size += n
 		}
 		if count := len(stored) - i; count > maxVersions || size > maxBytes && count > 2 {
-			err = errors.Join(err, os.Remove(s.file(v)))
+			err = errors.Join(err, s.host.RemoveFile(s.file(v)))
 		}
 	}
 	return err
@@ -243,7 +240,7 @@ func (s *Store) readHeader(v cib.Version) (header, error) {
 
 func (s *Store) readFile(v cib.Version, body func(io.Reader) error) (header, error) {
 	var h header
-	f, err := os.Open(s.file(v))
+	f, err := s.host.Open(s.file(v))
 	if err != nil {
 		return h, err
 	}

@@ -9,6 +9,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/engine"
+	"mainstay/internal/node/platform"
 	"mainstay/ops"
 	"mainstay/replica"
 )
@@ -28,7 +29,7 @@ update-client="crm" cib-last-written="Wed Mar  4 05:06:07 2026"><configuration><
 }
 
 func newStore(t *testing.T, dir string) *Store {
-	s := New(dir, slog.New(slog.DiscardHandler))
+	s := New(platform.Real{}, dir, slog.New(slog.DiscardHandler))
 	t.Cleanup(s.Flush)
 	return s
 }

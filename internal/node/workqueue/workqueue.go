@@ -4,11 +4,15 @@ package workqueue
 import (
 	"context"
 	"sync"
+
+	"mainstay/internal/node/platform"
 )
 
 // Queue runs functions one at a time, in order, on a goroutine that exists only while there is work.
 // The zero value is ready to use.
 type Queue struct {
+	Runtime platform.Runtime // nil: the real one
+
 	mu   sync.Mutex
 	list []func()
 	busy bool
@@ -21,7 +25,7 @@ func (q *Queue) Add(work func()) {
 	q.list = append(q.list, work)
 	if !q.busy {
 		q.busy = true
-		go q.run()
+		q.runtime().Go(q.run)
 	}
 }
 
@@ -58,8 +62,12 @@ func (q *Queue) run() {
 func (q *Queue) Wait(ctx context.Context) {
 	done := make(chan struct{})
 	q.Add(func() { close(done) })
-	select {
-	case <-done:
-	case <-ctx.Done():
+	q.runtime().Wait(ctx, done)
+}
+
+func (q *Queue) runtime() platform.Runtime {
+	if q.Runtime == nil {
+		return platform.Real{}
 	}
+	return q.Runtime
 }

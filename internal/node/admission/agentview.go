@@ -1,4 +1,4 @@
-package daemon
+package admission
 
 import (
 	"context"
@@ -7,6 +7,8 @@ import (
 	"mainstay/cib"
 	"mainstay/engine"
 	"mainstay/internal/api/apiserver"
+	"mainstay/internal/node/bus"
+	"mainstay/internal/node/platform"
 	"mainstay/ops"
 	"mainstay/replica"
 )
@@ -19,22 +21,14 @@ const (
 	rejoinHoldLimit = 3 * time.Second
 )
 
-// agentViewer holds agents' requests during the brief states in which the response would mislead.
-type agentViewer struct{ cluster *Cluster }
-
-func (v agentViewer) await(ctx context.Context, request ops.Request) (apiserver.AgentView, error) {
-	c, began := v.cluster, time.Now()
-	// The loop responds to a write before it publishes the new state. After a round trip it has.
-	_, _ = c.look(ctx)
-	poll := time.NewTicker(agentHoldPoll)
-	defer poll.Stop()
-	for {
-		if s := c.state.Load(); !holdsAgent(s, request, time.Since(c.static.started), time.Since(began)) {
+// AwaitAgentView holds an agent's request during the brief states in which the response would
+// mislead. started is when the daemon started.
+func AwaitAgentView(ctx context.Context, b *bus.Bus, started time.Time, r ops.Request) (apiserver.AgentView, error) {
+	for began := b.Now(); ; {
+		if s, now := b.State(), b.Now(); !holdsAgent(s, r, now.Sub(started), now.Sub(began)) {
 			return viewForAgents(s), nil
 		}
-		select {
-		case <-poll.C:
-		case <-ctx.Done():
+		if !platform.Sleep(ctx, b, agentHoldPoll, nil) {
 			return apiserver.AgentView{}, ctx.Err()
 		}
 	}
