@@ -9,6 +9,7 @@ import (
 	"mainstay/cib"
 	"mainstay/errand"
 	"mainstay/internal/pure/disruption"
+	"mainstay/internal/pure/forecast"
 	"mainstay/ops"
 	"mainstay/status"
 )
@@ -109,7 +110,7 @@ func (m *machine) listEndangered() (ids []string) {
 	c, s := m.Cursor, m.step()
 	for _, r := range m.listTop() {
 		if m.Strength[r.ID].Promoted == 0 || slices.Contains(slices.Concat(s.Stops, c.Elsewhere), r.ID) ||
-			m.hasPrimary(r.ID) {
+			m.hasPrimary(r.ID) || m.electsSafely(r) {
 			continue
 		}
 		isStopped := c.Drained && !slices.Contains(m.Active(r.ID, ""), s.Node)
@@ -120,6 +121,14 @@ func (m *machine) listEndangered() (ids []string) {
 		}
 	}
 	return ids
+}
+
+// electsSafely reports whether the agent of a clone cannot choose a replica that has missed writes during
+// the step: it compares it with another replica, or no commit could complete. A ban would do harm, because
+// the agent needs the replica's vote, and does not choose again if the winner cannot be promoted.
+func (m *machine) electsSafely(r *status.Resource) bool {
+	return forecast.FindElector(r) != "" && len(m.Cursor.Stale) == 0 &&
+		(r.Max > 2 || slices.Contains(m.step().Blocks, r.ID))
 }
 
 // noteSuccession reports whether a new primary has just appeared, after which the drained one is stale.
@@ -162,6 +171,7 @@ func (m *machine) resume() {
 	endangered := m.listEndangered()
 	for _, r := range m.listTop() {
 		isLatest := !m.hasPrimary(r.ID) && !slices.Contains(endangered, r.ID)
+		isLatest = isLatest || m.electsSafely(r)
 		if m.Strength[r.ID].Promoted > 0 && (isLatest || m.findService(r.ID).node == node) {
 			c.CaughtUp = appendNew(c.CaughtUp, r.ID)
 		}

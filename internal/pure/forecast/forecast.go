@@ -2,7 +2,7 @@
 // as the DC does, and follows the transitions until the cluster is idle.
 //
 // A forecast assumes that every action succeeds, that no time passes, that agents change no
-// promotion score or other attribute, and that a fenced node stays off.
+// promotion score or other attribute except by an election, and that a fenced node stays off.
 package forecast
 
 import (
@@ -84,6 +84,13 @@ func (f *Forecaster) follow(in sched.Input, plan *sched.Result) *Outcome {
 			plan = f.planner.Schedule(prepare(constrained))
 		}
 		work := plan.Graph.Work()
+		if len(work) == 0 && o.Plans != nil {
+			if root, elected := f.elect(in, o.before, plan.Status); elected {
+				in.CIB = root
+				plan = f.planner.Schedule(prepare(in))
+				work = plan.Graph.Work()
+			}
+		}
 		// Some actions leave no trace in a copy, such as a shutdown, and would be planned forever.
 		done := len(work) == 0 || slices.EqualFunc(work, previous, isSameAction) || len(o.Plans) == maxTransitions
 		if !done || o.Plans == nil {

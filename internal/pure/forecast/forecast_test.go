@@ -177,3 +177,28 @@ func TestBlockedCommits(t *testing.T) {
 		}
 	}
 }
+
+// The mariadb agent scores a replica only when the primary is gone.
+func TestElection(t *testing.T) {
+	const base = `node 1: n1 attributes master-sql=100
+node 3: n3
+primitive sql ocf:heartbeat:mariadb
+clone sqls sql meta promotable=true notify=true
+`
+	type changes = []forecast.Change
+	drain, loss := forecast.Standby("n1"), forecast.NodeLoss("n1")
+	for name, c := range map[string]struct {
+		changes changes
+		want    string
+	}{
+		"drain":            {changes{drain}, "[]"},
+		"loss":             {changes{loss}, "[]"},
+		"too few votes":    {changes{drain, forecast.Standby("n3")}, "[sqls]"},
+		"banned candidate": {changes{drain, configure(t, "location no sqls role=Promoted -inf: n3")}, "[sqls]"},
+	} {
+		root := predict(t, configure(t, base)(bootPair(t, "")), forecast.NodeReturn("n3")).CIB
+		if got := fmt.Sprint(predict(t, root, c.changes...).Down()); got != c.want {
+			t.Errorf("%s: %s would be down, want %s", name, got, c.want)
+		}
+	}
+}

@@ -57,6 +57,9 @@ type Agent struct {
 	Promotable Kind
 	// PermanentScores is set if promotion scores outlast a stop, and so may not return at a start.
 	PermanentScores bool
+	// Elects is set if only the primary has a promotion score. Once that is gone, all other instances
+	// compare their data, and the most advanced one gets it.
+	Elects bool
 
 	check func(Instance) (Check, bool)
 	login func(Params) Server // how a client on another node connects
