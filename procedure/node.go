@@ -361,7 +361,7 @@ func (m *machine) beginAction() {
 		}
 		return
 	}
-	if !m.awaitSpareVote() {
+	if !m.awaitSpareVote() || !m.newVerification().noteBlockedCommits() {
 		return
 	}
 	nodes := []string{s.Node}

@@ -31,6 +31,8 @@ type baseline struct {
 	Watchers map[string]string    `json:"watchers,omitempty"` // the node that runs each
 	Watches  map[string]time.Time `json:"watches,omitempty"`  // Result.WatchBegan, by node
 	Origins  map[string]string    `json:"origins,omitempty"`  // nodes of the services that move
+
+	BlockedSince map[string]time.Time `json:"blocked_since,omitempty"` // by probe, on its node's clock
 }
 
 // verification tests services from other nodes before, during and after a switch, a drain or the final
@@ -212,6 +214,7 @@ type observation struct {
 func (v verification) observe(isDrained bool) (o observation, ok bool) {
 	m, s := v.m, v.m.report()
 	probes, seen, ok := v.continueWatch()
+	var blocked time.Duration
 	for _, p := range probes {
 		node := v.Watchers[p.Name]
 		watch := seen[node]
@@ -228,7 +231,11 @@ func (v verification) observe(isDrained bool) (o observation, ok bool) {
 		case m.findService(p.host).node != node: // a test from the service's own node shows too little
 			o.served, o.outage = append(o.served, p), max(o.outage, r.Outage)
 			o.hasGap = o.hasGap || watch.WatchBegan.IsZero() || !watch.WatchBegan.Equal(v.Watches[node])
+			blocked = max(blocked, v.measureAcrossReboot(p, r))
 		}
+	}
+	if blocked > 0 && !isDrained { // it covers the gap
+		o.outage, o.hasGap = max(o.outage, blocked), false
 	}
 	return o, ok
 }

@@ -140,7 +140,9 @@ func TestOutageIsTheLongestSeriesOfFailures(t *testing.T) {
 	for i, err := range []error{failed, failed, failed, failed, failed, nil, failed, failed, nil, failed, nil} {
 		x.record(time.Unix(int64(i), 0), time.Unix(int64(i), 1e8), err)
 	}
-	if r := x.report(time.Unix(12, 0)); r != (procedure.Response{Up: true, Age: 2 * time.Second, Outage: 2100 * time.Millisecond}) {
+	want := procedure.Response{Up: true, Age: 2 * time.Second, Outage: 2100 * time.Millisecond,
+		Resumed: time.Unix(5, 1e8)}
+	if r := x.report(time.Unix(12, 0)); r != want {
 		t.Errorf("got %+v", r)
 	}
 }

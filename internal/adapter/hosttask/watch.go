@@ -125,6 +125,10 @@ func (x *tester) repeat(ctx context.Context, e *Executor) {
 func (x *tester) record(began, ended time.Time, err error) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
+	isFirstSuccess := err == nil && x.fastest == 0
+	if isFirstSuccess && (!x.response.Pending || ended.Sub(began) > stallLimit) {
+		x.response.Resumed = ended
+	}
 	x.response.Pending = false
 	switch r := &x.response; {
 	case err != nil && r.Up:

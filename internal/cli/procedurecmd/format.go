@@ -140,6 +140,9 @@ func describeTests(s ops.ProcedureStep) (parts []string) {
 	default:
 		parts = append(parts, "down for "+formatSeconds(*s.Outage))
 	}
+	if len(s.Blocks) > 0 && s.VerifiedFrom == "" && s.State == ops.ProgressPassed {
+		parts = append(parts, "not measured: how long the commits of "+strings.Join(s.Blocks, ", ")+" were blocked")
+	}
 	if len(s.Verified) > 0 {
 		parts = append(parts, cmp.Or(s.VerifiedFrom, "another node")+" tested "+strings.Join(s.Verified, ", "))
 	}
