@@ -129,6 +129,8 @@ func (e *Engine) routeToHost(x effect.Effect) bool {
 		e.emit(SavedAttributes(x))
 	case effect.Exit:
 		e.exit(x.Reason)
+	case effect.ExitUnjoined: // an earlier daemon may have left unmanaged resources, and the SBD watcher with them
+		e.emit(Exit{Reason: "stopped before joining", Clean: true, Holds: e.cfg.SameBoot, Afresh: !e.cfg.SameBoot})
 	case effect.ExitFenced:
 		e.emit(WriteJournal(e.journal.Reset()))
 		e.emit(Exit{Reason: x.Reason, Holds: true})

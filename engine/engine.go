@@ -256,7 +256,7 @@ func (e *Engine) routeInput(in Input) {
 	case Request:
 		e.request(in)
 	case Shutdown:
-		e.apply(e.shutdown.Begin(e.facts(), e.isAdmitted()))
+		e.beginShutdown()
 	case RaiseAlarm:
 		e.alarms.raiseFor(in.Alarm, in.For, e.now)
 		e.published.outdated = true

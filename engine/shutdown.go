@@ -11,6 +11,17 @@ import (
 // isAdmitted is false while the DC would order nothing for this node, not even its shutdown.
 func (e *Engine) isAdmitted() bool { return !e.control.AwaitsAdmission() }
 
+// beginShutdown follows a signal. The built-in ring always forms a membership, if only of this node,
+// whereas an installed Corosync may be down or unusable.
+func (e *Engine) beginShutdown() {
+	e.apply(e.shutdown.Begin(e.facts(), e.isAdmitted()))
+	runsNothing := e.journal.State() == journal.Complete && len(e.cfg.Running) == 0 && !e.cfg.Abandoned &&
+		len(e.lrm.History().Child("lrm_resources").Kids()) == 0
+	if OnCorosync(e.cfg.Conf) && runsNothing {
+		e.shutdown.AbandonJoin(e.facts())
+	}
+}
+
 // leave follows the DC's do_shutdown. Its results must precede the goodbye.
 func (e *Engine) leave(key string) {
 	e.batch.Completes = append(e.batch.Completes, key)

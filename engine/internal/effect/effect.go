@@ -166,6 +166,8 @@ type (
 	Reboot struct{ Reason string }
 	// ExitFenced ends the daemon of a node that the others take to be off. Its history is discarded.
 	ExitFenced struct{ Reason string }
+	// ExitUnjoined ends a daemon that has never been a member, and runs nothing.
+	ExitUnjoined struct{}
 	// Exit ends the daemon of a node that has left.
 	Exit struct{ Reason string }
 	// RemoteExecutor is an input of a remote node's executor.
@@ -220,6 +222,7 @@ func (StoreReports) effect()        {}
 func (PeerFenced) effect()          {}
 func (Write) effect()               {}
 func (Reboot) effect()              {}
+func (ExitUnjoined) effect()        {}
 func (ExitFenced) effect()          {}
 func (Exit) effect()                {}
 func (RemoteExecutor) effect()      {}

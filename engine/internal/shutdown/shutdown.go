@@ -14,6 +14,7 @@
 //     from its start, so that it runs nothing. After any other goodbye, the node is fenced.
 //   - The node leaves only after all members know of its goodbye and its quorum state is on disk, or
 //     after a timeout.
+//   - A daemon that has never been a member, and has inherited no resources, does not wait for a DC.
 //   - Draining ends in bounded time. The exception is a full stop, whose operations have their own timeouts.
 //   - An ops.Stop that would cost the remaining nodes their quorum is refused unless it is forced.
 package shutdown
@@ -38,6 +39,8 @@ const (
 	drainTimeout = 20 * time.Minute
 	// goodbyeTimeout is how long a goodbye may take to be acknowledged in a stable membership.
 	goodbyeTimeout = 2 * time.Second
+	// joinGrace lets a join that is in progress complete, so that the other members get a goodbye.
+	joinGrace = 2 * time.Second
 )
 
 type phase int
@@ -57,6 +60,8 @@ type Machine struct {
 	clean        bool                   // the goodbye says that nothing runs here
 	acknowledged map[member.NodeID]bool // while confirming
 	inFullStop   bool
+	joined       bool // this daemon has had a membership
+	abandoning   bool // the deadline is that of AbandonJoin
 
 	// By its quorum file, the node knows at its next start whether it left others behind.
 	quorumWrites      int // in progress
@@ -91,6 +96,14 @@ func (m *Machine) Begin(f cluster.Facts, admitted bool) effect.List {
 		return nil
 	}
 	return append(m.beginDraining(f), m.Resume(f, admitted)...)
+}
+
+// AbandonJoin follows Begin on a node that runs nothing. Unless the daemon has joined or is about to,
+// it exits: no DC would ever order its shutdown.
+func (m *Machine) AbandonJoin(f cluster.Facts) {
+	if m.phase == draining && !m.joined && !m.abandoning {
+		m.abandoning, m.deadline = true, f.Now+joinGrace
+	}
 }
 
 func (m *Machine) beginDraining(f cluster.Facts) effect.List {
@@ -131,6 +144,10 @@ func (m *Machine) goodbye(f cluster.Facts) effect.Effect {
 
 // Install begins a membership.
 func (m *Machine) Install(f cluster.Facts) effect.List {
+	m.joined = true
+	if m.abandoning {
+		m.abandoning, m.deadline = false, f.Now+drainTimeout
+	}
 	if !m.SaidGoodbye() {
 		return nil
 	}
@@ -183,6 +200,9 @@ func (m *Machine) Tick(f cluster.Facts) effect.List {
 	switch {
 	case m.deadline == 0 || f.Now < m.deadline:
 		return nil
+	case m.abandoning:
+		m.deadline = 0
+		return effect.List{effect.ExitUnjoined{}}
 	case m.SaidGoodbye():
 		m.deadline = f.Now + goodbyeTimeout
 		return effect.List{effect.Ring{In: ring.Leave{}}, effect.Exit{Reason: "left the cluster without acknowledgement from the other nodes"}}

@@ -141,3 +141,21 @@ func TestOnlyAPartialStopHasADeadline(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyADaemonThatNeverJoinedExitsWithoutADC(t *testing.T) {
+	for _, joins := range []string{"never", "before", "after"} {
+		var m Machine
+		f := clustertest.Facts(3)
+		if f.Synced = false; joins == "before" {
+			m.Install(f)
+		}
+		m.Begin(f, true)
+		if m.AbandonJoin(f); joins == "after" {
+			m.Install(f)
+		}
+		clustertest.Advance(&f, joinGrace)
+		if out := m.Tick(f); (out != nil) != (joins == "never") || out != nil && out[0] != (effect.ExitUnjoined{}) {
+			t.Errorf("joins %s: got %+v", joins, out)
+		}
+	}
+}
