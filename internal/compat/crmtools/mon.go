@@ -336,6 +336,9 @@ func (o *monOptions) render(ctx context.Context, env *face.Env) (string, error) 
 		f.DropPending()
 	}
 	text, err := display.Render(f, o.format, request("crm_mon", o.args), o.shown(f), o.page)
+	if o.format == "xml" {
+		text = fitInstalledSchema(env, text)
+	}
 	if o.asXML { // whose root is that of long ago
 		_, text, _ = strings.Cut(text, "\n")
 		text = "<crm_mon version=\"" + peerVersion + "\">\n" + text[:strings.LastIndex(text, "  <status ")] + "</crm_mon>\n"
