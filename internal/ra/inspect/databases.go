@@ -158,7 +158,10 @@ func (e *exam) examineMySQL(program, config, data string) {
 		e.readConfig(path, form)
 	}
 	if strings.HasSuffix(program, "safe") {
-		program = e.needDaemon(cmp.Or(e.lookPath("mariadbd"), "mysqld"))
+		// RHEL keeps the server in the libexec beside the wrapper's directory, and not in PATH.
+		libexec := filepath.Join(filepath.Dir(e.walk(program).path), "../libexec")
+		program = e.needDaemon(e.firstPresent(libexec+"/mariadbd", libexec+"/mysqld",
+			cmp.Or(e.lookPath("mariadbd"), "mysqld")))
 	}
 	if e.result.Partial {
 		return

@@ -358,3 +358,12 @@ func TestEveryGaleraAgentHasStartChecks(t *testing.T) {
 		h.expect(h.inspect(h.ocf(a.Providers[0], a.Type, "user=gone")).Problems, "user gone does not exist")
 	}
 }
+
+func TestMySQLServerInLibexec(t *testing.T) {
+	h := newTestHost(t, "/usr/sbin/mariadbd")
+	h.write("my.cnf", "[mysqld]\nport=18080\n")
+	h.sh("mkdir -p data bin libexec; chown mysql data; cp /bin/true bin/mysqld_safe; cp /bin/true libexec/mysqld")
+	s := h.ocf("heartbeat", "mysql", "binary=@/bin/mysqld_safe", "config=@/my.cnf", "datadir=@/data")
+	s.Validate = "false"
+	h.plant(s, "chmod -x libexec/mysqld", "libexec/mysqld is not executable")
+}
