@@ -131,6 +131,7 @@ type System struct {
 	Agents       string // built-in: the daemon's own in place of installed ones; "", installed: those
 	Console      int    // TCP port of the web console; 0: there is none
 	RootPassword bool   // root may log in to the console by password
+	RootCgroup   string // move_to_root_cgroup; anything but "no" allows the move
 	engine       string
 }
 

@@ -42,6 +42,7 @@ func (c *Config) Format() []byte {
 	w.section("system", func() {
 		w.text("engine", c.System.engine)
 		w.text("sched_rr", c.System.SchedRR)
+		w.text("move_to_root_cgroup", c.System.RootCgroup)
 		w.text("priority", c.System.Priority)
 		w.text("agents", c.System.Agents)
 		w.number("console_port", c.System.Console)

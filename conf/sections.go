@@ -120,6 +120,10 @@ func systemKeys() []spec[System] {
 			set: func(s *System, v value) { s.engine = v.text }, get: func(s *System) (string, string) { return either2(s.engine, "ring"), "" }},
 		{name: "sched_rr", kind: word, words: []string{"yes", "no", "maybe"}, what: "use real-time scheduling, so that a busy node is not declared lost",
 			set: func(s *System, v value) { s.SchedRR = v.text }, get: func(s *System) (string, string) { return either2(s.SchedRR, "yes"), "" }},
+		{name: "move_to_root_cgroup", blank: true,
+			what: "unless set to no, the daemon leaves a version 1 CPU control group that has no real-time budget",
+			set:  func(s *System, v value) { s.RootCgroup = v.text },
+			get:  func(s *System) (string, string) { return s.RootCgroup, "" }},
 		{name: "priority", what: "nice(1) priority if sched_rr is no: max, min or a number",
 			set: func(s *System, v value) { s.Priority = v.text }, get: func(s *System) (string, string) { return s.Priority, "" }},
 		{name: "agents", kind: word, words: []string{"installed", "built-in"}, what: "if set to built-in, the daemon runs common IPaddr2, Filesystem, Route and ping operations itself instead of running the agent scripts; see agents.md",
@@ -139,7 +143,6 @@ func systemKeys() []spec[System] {
 				return "yes", ""
 			}},
 		gone[System]("state_dir", "state is stored in /var/lib/mainstay; use \"mainstay run --state\" to change this"),
-		gone[System]("move_to_root_cgroup", "the daemon stays in the cgroup of its systemd unit"),
 		gone[System]("qb_ipc_type", "clients connect to the daemon with HTTP over a Unix socket"),
 		gone[System]("allow_knet_handle_fallback", "the cluster's network links do not require special privileges"),
 	}
@@ -356,7 +359,8 @@ func (b *builder) addNode(s *section, n Node, place int, lines map[string]int) {
 	if n.ID == 0 {
 		n.ID = member.NodeID(place)
 		if lines["nodelist.node.nodeid"] == 0 {
-			b.say(s.line, Warning, "nodelist.node.nodeid", "set nodeid: "+n.ID.String(), "the node has no nodeid; using its position in the nodelist")
+			b.say(s.line, Warning, "nodelist.node.nodeid", `set nodeid to the ID that "crm_node --list" shows`,
+				"the node has no nodeid; using its position in the nodelist, whereas Corosync uses its address")
 		}
 	}
 	if n.Name == "" && len(n.Addrs) > 0 {

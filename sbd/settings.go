@@ -22,6 +22,7 @@ type Settings struct {
 	Timeout     time.Duration // SBD_WATCHDOG_TIMEOUT, in whole seconds, which disks override; 0: not set
 	WatchdogOff bool          // SBD_WATCHDOG=no, which the option -W overrides
 	Wait        time.Duration // for disks that are missing at the start; the option -s
+	KeepCgroup  bool          // SBD_MOVE_TO_ROOT_CGROUP=no
 	Warnings    []string      // about settings that are ignored
 }
 
@@ -103,6 +104,9 @@ func ReadSettings(get func(name string) string) (Settings, error) {
 		if s.WatchdogOff = ok && !yes; !ok {
 			s.Warnings = append(s.Warnings, wrong("SBD_WATCHDOG", "yes or no; it is ignored").Error())
 		}
+	}
+	if move, ok := truth(get("SBD_MOVE_TO_ROOT_CGROUP")); ok {
+		s.KeepCgroup = !move
 	}
 	if v := get("SBD_TIMEOUT_ACTION"); v != "" {
 		e, err := ParseEnding(v)

@@ -53,7 +53,7 @@ func (c *call) watch(ctx context.Context) error {
 	// Other tools look for a process of this name; it is a label, and no more.
 	_ = os.WriteFile("/proc/self/comm", []byte("sbd"), 0)
 	if !c.NoRealtime {
-		if err := linux.TakeTopPriority(); err != nil {
+		if err := linux.TakeTopPriority(w.Settings.KeepCgroup); err != nil {
 			w.Log.Warn("cannot give the SBD watcher real-time priority; heavy load may reset this node", "error", err)
 		}
 	}

@@ -18,6 +18,9 @@ const (
 	highestRealtime = 99
 )
 
+// ErrNoRealtime says that the kernel refused real-time scheduling.
+var ErrNoRealtime = errors.New("cannot enable realtime scheduling")
+
 // Hasten asks the kernel to run this process before others: with realtime
 // round-robin scheduling if roundRobin is set, else with a priority as nice(1)
 // has it ("max", "min", a number, or "" for none). Where realtime scheduling is refused,
@@ -63,7 +66,8 @@ func schedule(attr *unix.SchedAttr, set func(thread int, attr *unix.SchedAttr, f
 		case err == nil, errors.Is(err, unix.ESRCH):
 		case attr.Policy == unix.SCHED_RR:
 			nice := &unix.SchedAttr{Size: unix.SizeofSchedAttr, Flags: attr.Flags, Nice: niceMost}
-			return errors.Join(fmt.Errorf("cannot enable realtime scheduling (%w); using the highest nice priority instead", err), schedule(nice, set))
+			err = fmt.Errorf("%w (%w); using the highest nice priority instead", ErrNoRealtime, err)
+			return errors.Join(err, schedule(nice, set))
 		default:
 			return fmt.Errorf("cannot change the scheduling policy: %w", err)
 		}

@@ -16,8 +16,11 @@ const (
 // TakeTopPriority locks the process's memory, and gives it the highest real-time priority and
 // real-time I/O. Unlike with Hasten, new threads inherit this, but so would child processes.
 // The error names what was refused; the rest is done.
-func TakeTopPriority() error {
-	var ioErr, cpuErr error
+func TakeTopPriority(keepCgroup bool) error {
+	var groupErr, ioErr, cpuErr error
+	if !keepCgroup {
+		groupErr = ObtainRealtimeBudget()
+	}
 	raised := map[int]bool{}
 	raise := func(thread int, attr *unix.SchedAttr, flags uint) error {
 		raised[thread] = true
@@ -31,5 +34,5 @@ func TakeTopPriority() error {
 		known = len(raised)
 		cpuErr = schedule(&unix.SchedAttr{Size: unix.SizeofSchedAttr, Policy: unix.SCHED_RR, Priority: highestRealtime}, raise)
 	}
-	return errors.Join(lockMemory(), cpuErr, ioErr)
+	return errors.Join(lockMemory(), groupErr, cpuErr, ioErr)
 }

@@ -1,6 +1,7 @@
 package linux
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -110,8 +111,8 @@ func (e *survivorsError) send(signal unix.Signal) {
 func findSurvivors(group string, service map[string]any) survivorsError {
 	signal, _ := service["KillSignal"].(int32)
 	found := survivorsError{pids: groupProcesses(groupDirectory(group)), signal: unix.Signal(signal)}
-	if final, ok := service["FinalKillSignal"].(int32); ok && service["SendSIGKILL"] == true {
-		found.finalSignal = unix.Signal(final)
+	if final, _ := service["FinalKillSignal"].(int32); service["SendSIGKILL"] == true {
+		found.finalSignal = cmp.Or(unix.Signal(final), unix.SIGKILL) // systemd 239 lacks the setting
 	}
 	if service["KillMode"] != "mixed" { // which gives no time to the processes that outlive the main one
 		found.timeoutMicros, _ = service["TimeoutStopUSec"].(uint64)

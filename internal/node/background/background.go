@@ -8,6 +8,7 @@ import (
 	"runtime/debug"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -36,6 +37,7 @@ type Runner struct {
 
 	applyPriority func() // set by RaisePriority
 	rival         uint32 // the highest real-time priority of a client
+	lacksRealtime atomic.Bool
 }
 
 const (

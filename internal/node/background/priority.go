@@ -1,6 +1,7 @@
 package background
 
 import (
+	"errors"
 	"runtime"
 	"sync/atomic"
 	"time"
@@ -21,7 +22,13 @@ func (b *Runner) RaisePriority(c *conf.Config) (check func()) {
 	roundRobin := c.System.SchedRR != "no"
 	var refused atomic.Value
 	prefer := func() {
-		if err := linux.HastenAbove(b.rival, roundRobin, c.System.Priority); err != nil && refused.Swap(err.Error()) != err.Error() {
+		var err error
+		if roundRobin && c.System.RootCgroup != "no" {
+			err = linux.ObtainRealtimeBudget()
+		}
+		err = errors.Join(err, linux.HastenAbove(b.rival, roundRobin, c.System.Priority))
+		b.lacksRealtime.Store(errors.Is(err, linux.ErrNoRealtime))
+		if err != nil && refused.Swap(err.Error()) != err.Error() {
 			b.log.Warn("cannot set the configured process priority", "error", err)
 		}
 	}
@@ -37,6 +44,9 @@ func (b *Runner) RaisePriority(c *conf.Config) (check func()) {
 		}
 	}
 }
+
+// LacksRealtime reports whether RaisePriority has asked for real-time priority in vain.
+func (b *Runner) LacksRealtime() bool { return b.lacksRealtime.Load() }
 
 // Outrank raises the daemon's real-time priority above that of a client, or to the highest one, for
 // the rest of its life. libqb spins while its socket is full, so a client of higher priority could
