@@ -48,6 +48,10 @@ func (p *filePlan) addCluster(inUse ops.ConfigFile, c *conf.Config, root *cib.El
 		if err := errors.Join(p.addKeys(filepath.Dir(former), c), p.addCertificate(filepath.Dir(former), c)); err != nil {
 			return err
 		}
+		if p.host.HasOriginalTool("crm") {
+			p.warnings = append(p.warnings, "crmsh replaces the link "+former+" when it saves, so its edits "+
+				`are ignored; use "mainstay crm corosync", or edit `+file.Own)
+		}
 		if root.Path("configuration", "resources").Child("bundle") != nil {
 			p.warnings = append(p.warnings, "bundles keep the key in "+filepath.Dir(former)+"; before you change the key or delete that directory, "+
 				"run \"mainstay replace-daemon\" and then restart the bundles")
