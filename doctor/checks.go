@@ -19,7 +19,7 @@ var records = sync.OnceValue(func() map[ops.Severity][]record {
 	return map[ops.Severity][]record{
 		ops.SeverityCritical: listCriticalChecks(),
 		ops.SeverityUnknown:  listUnknownChecks(),
-		ops.SeverityWarning:  slices.Concat(listClusterWarnings(), listNodeWarnings()),
+		ops.SeverityWarning:  slices.Concat(listClusterWarnings(), listNodeWarnings(), listHostWarnings()),
 		ops.SeverityNote:     listNotes(),
 	}
 })

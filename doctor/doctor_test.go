@@ -282,6 +282,12 @@ func TestFindings(t *testing.T) {
 		{"deleted and ignored files", power + web, facts(func(f *ops.NodeFacts) {
 			f.FileMissing, f.FileProblem, f.SBDMissing, f.IgnoredFiles = true, "deleted", true, map[string]string{"/a": "/b"}
 		}), "config-missing:n2 config-missing:sbd:n2 config-ignored:n2:/a", "ok"},
+		{"host", power + web, facts(func(f *ops.NodeFacts) {
+			kinds := []ops.HostProblemKind{ops.HostUnits, ops.HostTools, ops.HostPCS, ops.HostPriority, "new"}
+			for _, kind := range kinds {
+				f.Host = append(f.Host, ops.HostProblem{Kind: kind, Detail: "it is wrong", Remedy: "correct it"})
+			}
+		}), "unit-not-loaded:n2 foreign-tools:n2 pcs-failing:n2 no-realtime:n2", "ok"},
 		{"inspection", power + web, facts(func(f *ops.NodeFacts) {
 			for _, kind := range []ops.ResourceProblemKind{ops.RequirementMissing, ops.PortInUse, ops.ValidationFailed, ops.ServiceConfigInvalid, ops.CustomCheckFailed, ops.Drift, ops.StartAtRisk} {
 				f.Resources = append(f.Resources, ops.ResourceProblem{Kind: kind, Name: "x", Detail: "it is wrong", Resources: []string{"web"}})

@@ -36,6 +36,7 @@ func (d *diagnosis) checkNodes() {
 			d.checkLinks(f)
 			d.checkTiming(f)
 			d.checkFiles(f)
+			d.checkHost(f)
 			d.checkCertificates(f)
 			d.checkRecordsAndAlerts(f)
 			d.checkResourceNeeds(f)

@@ -133,8 +133,9 @@ func dlmFindings(c Cluster) []Finding {
 		return nil
 	}
 	return []Finding{{Blocker: true, Subject: "DLM (" + strings.Join(users, ", ") + ")",
-		Text:   "dlm_controld cannot move from Corosync to Mainstay's ring while it is running",
-		Remedy: "migrate with --keep-corosync, which leaves the file systems mounted; or stop DLM and its users on all nodes, and start them after the migration"}}
+		Text: "dlm_controld cannot move from Corosync to Mainstay's ring while it is running",
+		Remedy: "migrate with --keep-corosync, which needs Corosync 3.1 and leaves the file systems mounted; " +
+			"or stop DLM and its users on all nodes, and start them after the migration"}}
 }
 
 // listLockUsers returns the resources that run DLM or take its locks, unless they or DLM are disabled.
@@ -165,6 +166,9 @@ func corosyncFindings(c Cluster) []Finding {
 		subject := p.File
 		if p.Line > 0 {
 			subject = fmt.Sprintf("%s:%d", p.File, p.Line)
+		}
+		if p.Key == "nodelist.node.nodeid" && strings.Contains(p.Msg, "has no nodeid") {
+			p.Msg, p.Remedy = `the node has no nodeid; "mainstay migrate run" adds the ID that Corosync derives`, ""
 		}
 		text := p.Msg
 		if p.Key != "" {

@@ -145,6 +145,8 @@ type NodeFacts struct {
 	LibrariesProblem string    `json:"libraries_problem,omitempty" doc:"reason why the node does not serve Corosync's libraries"`
 	DLM              *DLMFacts `json:"dlm,omitempty" doc:"absent if the node has neither dlm_controld nor a lockspace"`
 
+	Host []HostProblem `json:"host_problems,omitempty"`
+
 	OverdueJobs []string `json:"overdue_jobs,omitempty" doc:"commands that have outlived their rolling maintenance"`
 
 	Addresses []AddressProblem `json:"address_problems,omitempty" doc:"link addresses that cannot work, as seen from the node"`

@@ -70,6 +70,17 @@ func New(cfg Config) *Provider {
 	return &Provider{cfg: cfg, wake: make(chan struct{}, 1), done: make(chan struct{})}
 }
 
+// Probe reports why a provider would refuse the running Corosync. It joins no group.
+func Probe(cfg Config) error {
+	cfg.Tell = func(any) {}
+	s, err := open(New(cfg).cfg)
+	if err == nil {
+		s.hangUp()
+		s.close()
+	}
+	return err
+}
+
 // Start begins to connect.
 func (p *Provider) Start() {
 	var ctx context.Context

@@ -11,7 +11,8 @@ import (
 // checkNodes runs the checks of "migrate run" on all nodes.
 func (a *app) checkNodes(ctx context.Context, o checkOptions, r *checkReport) {
 	const refusal = `, and "mainstay migrate run" would refuse to start: %s`
-	c, options, err := a.newCoordinator(runOptions{target: cutover.Mainstay, keepCorosync: o.keepCorosync, trusted: o.trusted, timeout: stepTimeout})
+	c, options, err := a.newCoordinator(ctx,
+		runOptions{target: cutover.Mainstay, keepCorosync: o.keepCorosync, trusted: o.trusted, timeout: stepTimeout})
 	if err != nil {
 		r.addGap("the nodes were not checked"+refusal, inOneLine(err))
 		return

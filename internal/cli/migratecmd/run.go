@@ -83,7 +83,7 @@ func (a *app) changeManager(ctx context.Context, o runOptions) error {
 	if err := a.checkInstalledCluster(o.timeout); err != nil {
 		return err
 	}
-	c, options, err := a.newCoordinator(o)
+	c, options, err := a.newCoordinator(ctx, o)
 	if err != nil {
 		return face.Failf(exitRefused, "%v", err)
 	}
@@ -132,8 +132,8 @@ func (a *app) checkInstalledCluster(timeout time.Duration) error {
 }
 
 // newCoordinator returns a coordinator for the cluster of this node, and the options for its plan.
-func (a *app) newCoordinator(o runOptions) (*migrator.Coordinator, migrator.Options, error) {
-	nodes, local, err := findNodes()
+func (a *app) newCoordinator(ctx context.Context, o runOptions) (*migrator.Coordinator, migrator.Options, error) {
+	nodes, local, err := findNodes(ctx)
 	if err != nil {
 		return nil, migrator.Options{}, err
 	}
@@ -149,13 +149,15 @@ func (a *app) newCoordinator(o runOptions) (*migrator.Coordinator, migrator.Opti
 }
 
 // findNodes returns the nodes of the cluster, this one first, and the name of this one if known.
-func findNodes() (nodes []cutover.Node, local string, err error) {
+func findNodes(ctx context.Context) (nodes []cutover.Node, local string, err error) {
 	path := migrator.FindConfig()
-	config, err := migrator.ReadConfig(path)
-	if err != nil {
+	if _, err := migrator.ReadConfig(path); err != nil {
 		return nil, "", fmt.Errorf("%w\n  remedy: run the command as root on a cluster node", err)
 	}
-	if nodes = migrator.ListNodes(config); len(nodes) == 0 {
+	if nodes, err = migrator.ReadNodes(ctx, path); err != nil {
+		return nil, "", err
+	}
+	if len(nodes) == 0 {
 		return nil, "", fmt.Errorf("%s has no nodelist", path)
 	}
 	host, err := os.Hostname()

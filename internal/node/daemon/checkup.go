@@ -38,8 +38,9 @@ func (c *Cluster) newCheckup() *checkup.Service {
 	agents := runner.Config{Node: c.static.self, ToolDir: filepath.Join(c.config.RunDir, "tools"), SecretDir: secrets.Dir}
 	launcher := &inspect.Launcher{Fork: c.fork}
 	c.dlm = dlmwatch.New()
+	describe := withHostCheck(c.describeHost, c.config, func() bool { return c.outside != nil }, c.background)
 	return checkup.New(checkup.Config{Self: fence.Node{ID: c.static.id, Name: c.static.self}, Log: c.config.Log, Bus: c.bus,
-		State: c.State, Describe: c.describeHost, RunAgent: c.runDeviceCheck,
+		State: c.State, Describe: describe, RunAgent: c.runDeviceCheck,
 		Host:           func() doctor.Host { return checkup.NewHost(agents, inprocess.Takes(c.static.builtIn), "/") },
 		Background:     func(work func()) { c.background.Run(work) },
 		CheckReplica:   replication.Checker{SecretDir: secrets.Dir}.Check,

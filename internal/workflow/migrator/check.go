@@ -113,11 +113,20 @@ func (c *checker) checkForMainstay(ctx context.Context, root *cib.Elem) error {
 	config, _ := engine.ParseConfig(text, path)
 	cluster := migration.Cluster{CIB: root, Corosync: text, CorosyncName: path, KeepCorosync: c.journal.KeepCorosync || engine.OnCorosync(config)}
 	cluster.Lockspaces, cluster.RunsDLM = hostfs.ListLockspaces(), c.runsDLM()
-	c.findings = append(c.findings, migration.Blockers(cluster)...)
+	known := migration.Blockers(cluster)
+	c.findings = append(c.findings, known...)
 	if path != node.CorosyncConfig {
 		c.block(c.host, "move it away", "%s exists, and Mainstay would read it instead of %s", path, node.CorosyncConfig)
 	}
-	c.checkNodeList(path, config)
+	c.checkNodeList(ctx, path)
+	c.checkNodeIDs(root)
+	if !migration.Blocked(known) { // the daemon would repeat the errors of the file
+		if err := c.checkDaemon(path, text, cluster.KeepCorosync); err != nil {
+			return err
+		}
+	}
+	c.checkOriginalTools()
+	c.checkHost(ctx, cluster.KeepCorosync)
 	watcher, err := c.Host.FindSBD(ctx)
 	if err != nil {
 		return err
@@ -143,12 +152,11 @@ func (c *checker) checkForPacemaker(ctx context.Context) {
 			return
 		}
 	}
-	config, err := ReadConfig(node.CorosyncConfig)
-	if err != nil {
+	if _, err := ReadConfig(node.CorosyncConfig); err != nil {
 		c.block(c.host, "create it from "+FindConfig(), "%v", err)
 		return
 	}
-	c.checkNodeList(node.CorosyncConfig, config)
+	c.checkNodeList(ctx, node.CorosyncConfig)
 	if _, err := c.Host.Run(ctx, "/usr/sbin/corosync", "-t"); err != nil {
 		c.block(c.host, "correct "+node.CorosyncConfig, "Corosync rejects its configuration: %v", err)
 	}
@@ -178,8 +186,13 @@ func (c *checker) checkSBDForPacemaker(ctx context.Context, root *cib.Elem, name
 }
 
 // checkNodeList makes sure that no node is left out of the procedure.
-func (c *checker) checkNodeList(path string, config *conf.Config) {
-	want, have := c.journal.Nodes, ListNodes(config)
+func (c *checker) checkNodeList(ctx context.Context, path string) {
+	have, err := ReadNodes(ctx, path)
+	if err != nil {
+		c.block(c.host, "correct the nodelist", "%v", err)
+		return
+	}
+	want := c.journal.Nodes
 	if len(want) != len(have) || slices.ContainsFunc(want, func(n cutover.Node) bool { return !slices.Contains(have, cutover.Node{Name: n.Name, ID: n.ID}) }) {
 		c.block(c.host, "give the file the same nodelist on all nodes", "%s does not list the nodes of the running cluster", path)
 	}

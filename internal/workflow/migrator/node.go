@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"time"
 
@@ -59,6 +60,9 @@ func (a *Agent) stopManager(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if running == "" && a.hasQueuedJob(ctx, unitOf(cutover.Mainstay)) {
+		running = cutover.Mainstay // a start that still waits for another unit would otherwise follow the rollback
+	}
 	if running != "" {
 		if err := a.systemctl(ctx, "stop", unitOf(running)); err != nil {
 			return err
@@ -68,6 +72,11 @@ func (a *Agent) stopManager(ctx context.Context) error {
 		return fmt.Errorf("process %d of Pacemaker is still running", pid)
 	}
 	return a.stopSBDWatcher(ctx)
+}
+
+func (a *Agent) hasQueuedJob(ctx context.Context, unit string) bool {
+	jobs, err := a.Host.Run(ctx, "systemctl", "list-jobs", "--no-legend", unit)
+	return err == nil && strings.Contains(jobs, unit)
 }
 
 // stopSBDWatcher uses SIGTERM, on which both watchers disarm the watchdog. Stopping sbd.service would
@@ -147,6 +156,9 @@ func (a *Agent) switchNode(ctx context.Context, j *cutover.Journal) error {
 }
 
 func (a *Agent) switchUnits(ctx context.Context, j *cutover.Journal) error {
+	if err := keepNodeIDs(ctx, j); err != nil {
+		return fmt.Errorf("add the node IDs to %s: %w", node.CorosyncConfig, err)
+	}
 	if j.Target == cutover.Pacemaker {
 		if err := a.Host.ToPacemaker(ctx, true); err != nil {
 			return err
@@ -169,8 +181,10 @@ func (a *Agent) switchUnits(ctx context.Context, j *cutover.Journal) error {
 	return a.Host.ToMainstay(ctx, handover.Options{KeepCorosync: j.KeepCorosync || engine.OnCorosync(c), Tools: a.Tools})
 }
 
-func editConfig(edit func([]byte) []byte) error {
-	path, err := filepath.EvalSymlinks(FindConfig())
+func editConfig(edit func([]byte) []byte) error { return editFile(FindConfig(), edit) }
+
+func editFile(name string, edit func([]byte) []byte) error {
+	path, err := filepath.EvalSymlinks(name)
 	if err != nil {
 		return err
 	}

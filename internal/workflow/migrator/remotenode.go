@@ -162,6 +162,7 @@ func (n remoteNode) check(ctx context.Context, c *checker, root *cib.Elem) error
 	if hostfs.Exists(node.DefaultConfig) {
 		c.block(n.self.Name, "move it away", "%s exists, so this host belongs to a Mainstay cluster already", node.DefaultConfig)
 	}
+	c.checkHost(ctx, true) // a Corosync on a remote node is not this cluster's
 	if !n.self.SBD {
 		return nil
 	}
