@@ -63,12 +63,15 @@ type Env struct {
 	Interactive bool
 	// Approve, if set, sees each request before it is sent to the node, and can cancel it.
 	Approve func(context.Context, ops.Request) error
+	// DivertWarning, if set, gets each line of WarnTolerated, and reports whether to keep it off Stderr.
+	DivertWarning func(line string) bool
 }
 
 // System is the world of this process.
 func System() *Env {
 	return &Env{Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr, Getenv: os.Getenv, Now: time.Now,
-		Terminal: isTerminal(os.Stdout), Interactive: isTerminal(os.Stdin) && isTerminal(os.Stderr)}
+		Terminal: isTerminal(os.Stdout), Interactive: isTerminal(os.Stdin) && isTerminal(os.Stderr),
+		DivertWarning: warningRoute{os.Stdout, os.Stderr, "/dev/log"}.divert}
 }
 
 func isTerminal(f *os.File) bool { return term.IsTerminal(int(f.Fd())) }
@@ -100,10 +103,6 @@ func (e *Env) Printf(format string, args ...any) { fmt.Fprintf(e.Stdout, format,
 
 // Errorf writes to standard error.
 func (e *Env) Errorf(format string, args ...any) { fmt.Fprintf(e.Stderr, format, args...) }
-
-// WarnUnused reports an argument that is ignored. It is for calls that the original tool
-// accepts and that must keep working; everything else refuses such an argument.
-func (e *Env) WarnUnused(arg string) { e.Errorf("%s: warning: ignoring argument %q\n", e.Name, arg) }
 
 // CIBFile is the file that stands for the cluster, "" if there is none: tools work
 // on it offline (the copy that $CIB_shadow names, else $CIB_file).
