@@ -4,6 +4,9 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"mainstay/agent"
+	"mainstay/cib"
 )
 
 // Inherited are the variables that Pacemaker's agents would inherit from its unit. Those that
@@ -23,6 +26,14 @@ func (in Inherited) fileEnv() []string {
 		env = append(env, name+"="+in.Files[name])
 	}
 	return env
+}
+
+// withTracing expresses OCF_TRACE_RA as the equivalent parameter, because built-in agents have no environment.
+func (in Inherited) withTracing(c agent.Call) agent.Call {
+	if agent.IsTrue(in.Files["OCF_TRACE_RA"]) {
+		c.Params = append(slices.Clone(c.Params), cib.Attr{Name: "trace_ra", Value: "1"})
+	}
+	return c
 }
 
 // fenceEnv is the environment that pacemaker-fenced gives a fence agent. By PCMK_service, the

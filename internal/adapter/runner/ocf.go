@@ -20,7 +20,7 @@ const exitReasonPrefix = "ocf-exit-reason:"
 func (r *Runner) ocf(c agent.Call) (host.Cmd, error) {
 	var inside func(context.Context) (int, string)
 	if r.cfg.BuiltIn != nil {
-		inside = r.cfg.BuiltIn(c)
+		inside = r.cfg.BuiltIn(r.cfg.Inherited.withTracing(c))
 	}
 	path := r.cfg.OCFRoot + "/resource.d/" + c.Name.Provider + "/" + c.Name.Type
 	if !r.cfg.Exists(path) {

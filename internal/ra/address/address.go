@@ -56,6 +56,14 @@ func (a *Agent) Carrier(c agent.Call) func(context.Context) (code int, said stri
 	}
 }
 
+// Abandon stops watching and announcing an address that the installed agent is about to remove.
+func (a *Agent) Abandon(c agent.Call) {
+	if s, _ := parse(c.Params); s.ip.IsValid() { // even if another parameter is invalid
+		a.release(s.ip)
+		a.silence(s.ip)
+	}
+}
+
 // handles tells whether a call can be carried out here. The installed agent does the rest:
 // load sharing by clones, LVS, other network namespaces and other ways to announce.
 func handles(c agent.Call) bool {

@@ -50,8 +50,11 @@ func (a *Agents) Carrier(c agent.Call) func(context.Context) (code int, said str
 		return nil
 	}
 	return func(ctx context.Context) (int, string) { // files are read here, off the event loop
-		installed := await(ctx, func() release { return a.installed.identify(c.Name.Provider + "/" + c.Name.Type) })
-		if installed == unverified {
+		installed := await(ctx, func() release { return a.installed.identify(agentPath(c)) })
+		if installed == unverified || installed != absent && !implementsAll(c) && agentCanRun(agentPath(c)) {
+			if agentPath(c) == ipAgent && c.Op == "stop" {
+				a.addresses.Abandon(c)
+			}
 			return host.Left, ""
 		}
 		return a.operation(c, installed)(ctx)
@@ -70,7 +73,7 @@ func (a *Agents) enabled(c agent.Call) bool {
 
 // operation returns the built-in for a call, or nil if none supports its agent and parameters.
 func (a *Agents) operation(c agent.Call, installed release) func(context.Context) (int, string) {
-	switch c.Name.Provider + "/" + c.Name.Type {
+	switch agentPath(c) {
 	case ipAgent:
 		return a.addresses.Carrier(c)
 	case filesystemAgent:
@@ -87,7 +90,7 @@ func (a *Agents) operation(c agent.Call, installed release) func(context.Context
 // agent is a verified version.
 func Takes(always bool) func(agent.Call) bool {
 	a := &Agents{always: always}
-	return func(c agent.Call) bool { return a.Carrier(c) != nil }
+	return func(c agent.Call) bool { return a.Carrier(c) != nil && implementsAll(c) }
 }
 
 // params are a call's parameters by name.

@@ -58,7 +58,7 @@ const (
 )
 
 func (m mount) do(ctx context.Context, op string, installed release) (agent.Code, string) {
-	if op == "stop" && installed != absent && agentCanRun() {
+	if op == "stop" && installed != absent && agentCanRun(filesystemAgent) {
 		return host.Left, ""
 	}
 	switch state := await(ctx, m.inspect); {
@@ -80,8 +80,11 @@ func (m mount) do(ctx context.Context, op string, installed release) (agent.Code
 
 // agentCanRun reports whether the programs exist without which the installed agent fails every
 // operation. A stop that fails for this reason alone would get a healthy node fenced.
-func agentCanRun() bool {
-	for _, program := range []string{"modprobe", "fuser", "fsck"} {
+func agentCanRun(name string) bool {
+	needs := map[string]string{
+		filesystemAgent: "modprobe fuser fsck", ipAgent: "ip", routeAgent: "ip", pingAgent: "ping",
+	}
+	for program := range strings.FieldsSeq(needs[name]) {
 		exists := func(dir string) bool { return unix.Access(filepath.Join(dir, program), unix.X_OK) == nil }
 		if !slices.ContainsFunc(filepath.SplitList("/usr/local/sbin:/usr/local/bin:"+systemPath), exists) {
 			return false
