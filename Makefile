@@ -360,11 +360,11 @@ documents: ## Compare CIB upgrades, digests and patches with Pacemaker's: DOCUME
 	go test -count=1 -timeout 4h -v -run TestDocumentsAsThePeer ./internal/compat/crmtools \
 	  -documents.seeds $(CHANGES) $(if $(DOCUMENTS),-documents $(abspath $(DOCUMENTS)))
 
-answers: ## Compare the output of random command lines with Pacemaker's tools: SEED=n COUNT=n TOOL=name OUT=dir DOCUMENTS=dir PACEMAKER3=dir
+answers: ## Compare the output of random command lines with Pacemaker's tools: SEED=n COUNT=n TOOL=name SLOPPY=percent OUT=dir DOCUMENTS=dir PACEMAKER3=dir
 	@.ci/deps pacemaker pacemaker-cli-utils
 	go test -count=1 -timeout 4h -v -run 'AnswersAsThePeer$$' ./internal/compat/crmtools \
 	  -answers.seed $(or $(SEED),1) -answers.count $(COUNT) $(if $(TOOL),-answers.tool $(TOOL)) \
-	  $(if $(PACEMAKER3),-answers.three $(abspath $(PACEMAKER3))) \
+	  $(if $(SLOPPY),-answers.sloppy $(SLOPPY)) $(if $(PACEMAKER3),-answers.three $(abspath $(PACEMAKER3))) \
 	  $(if $(OUT),-answers.out $(abspath $(OUT))) $(if $(DOCUMENTS),-answers.documents $(abspath $(DOCUMENTS)))
 
 ##@ Benchmarks

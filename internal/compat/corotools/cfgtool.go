@@ -33,9 +33,8 @@ const noCfg = "Could not initialize corosync configuration API error 2"
 
 // CfgTool is corosync-cfgtool(8).
 func CfgTool(ctx context.Context, env *face.Env, args []string) face.Code {
-	args = slices.DeleteFunc(slices.Clone(args), func(a string) bool { return a == "--force" })
-	opts, ok := getopt(env, args, "i:snbrRLk:a:hH")
-	if !ok || !checkUnused(env, opts, map[byte]string{'R': "", 'H': "", 'k': ""}) {
+	opts, ok := getopt(env, shortenOptions(args), "i:snbrRLk:a:hH")
+	if !ok || !checkUnused(env, opts, map[byte]string{'H': "", 'k': ""}) {
 		return failed
 	}
 	only, brief, command, arg := "", false, byte('h'), ""
@@ -47,7 +46,7 @@ func CfgTool(ctx context.Context, env *face.Env, args []string) face.Code {
 			brief = true
 		case 0:
 		case 'k', 'a':
-			command, arg = x.name, x.arg
+			command, arg = x.name, trimNumber(x.arg)
 			if _, err := member.ParseNodeID(arg); err != nil {
 				env.Errorf("The nodeid was not valid, try a positive number\n")
 				return failed
@@ -74,6 +73,26 @@ func CfgTool(ctx context.Context, env *face.Env, args []string) face.Code {
 		return nodeAddresses(env, s, arg)
 	}
 	return cfgChange(ctx, env, s, command, arg)
+}
+
+// shortenOptions replaces the long options of corosync-cfgtool, which may be abbreviated.
+func shortenOptions(args []string) []string {
+	short := map[string]string{"--if": "-i", "--status": "-s", "--nodes": "-n", "--brief": "-b", "--reload": "-R",
+		"--reopen": "-L", "--kill": "-k", "--address": "-a", "--shutdown": "-H", "--force": ""}
+	out := slices.Clone(args)
+	for i, a := range args {
+		name, value, hasValue := strings.Cut(a, "=")
+		var matches []string
+		for long, letter := range short {
+			if strings.HasPrefix(long, name) {
+				matches = append(matches, letter)
+			}
+		}
+		if len(matches) == 1 && (!hasValue || value != "" && strings.ContainsAny(matches[0], "ika")) {
+			out[i] = matches[0] + value
+		}
+	}
+	return out
 }
 
 // cfgChange does what changes something.

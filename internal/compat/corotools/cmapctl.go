@@ -65,7 +65,9 @@ func CmapCtl(ctx context.Context, env *face.Env, args []string) face.Code {
 			env.Printf("%s", cmapUsage)
 			return face.OK
 		case 'm':
-			which = x.arg
+			if which = x.arg; which == "default" {
+				which = "icmap"
+			}
 		case 'q':
 			quiet = true
 		case 'b':
@@ -86,7 +88,9 @@ func CmapCtl(ctx context.Context, env *face.Env, args []string) face.Code {
 		env.Errorf("invalid map name: %q\n", which)
 		return failed
 	}
-	if command == 's' && len(names) != 3 {
+	if command == 's' && len(names) > 3 && env.Agent != nil {
+		env.WarnUnused(strings.Join(names[3:], " "))
+	} else if command == 's' && len(names) != 3 {
 		env.Errorf("Set requires key_name, type and value\n")
 		return failed
 	}

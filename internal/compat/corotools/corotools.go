@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"mainstay/internal/api/client"
@@ -113,10 +114,13 @@ func ourWord(env *face.Env, format string, args ...any) {
 	env.Errorf("%s: %s\n", env.Name, fmt.Sprintf(format, args...))
 }
 
-// checkUnused reports whether a call may go on. A change takes only its modifiers: no
-// operand and no second command. A query is warned about operands, which Corosync's tools ignore.
+// checkUnused reports whether a call may go on. A destructive change takes only its modifiers: no
+// operand and no second command. Other calls, and agents, are warned about operands, which Corosync's tools ignore.
 func checkUnused(env *face.Env, opts []option, changes map[byte]string) bool {
 	at := slices.IndexFunc(opts, func(o option) bool { _, ok := changes[o.name]; return ok })
+	if env.Agent != nil {
+		at = -1
+	}
 	seen := map[byte]string{}
 	for _, o := range opts {
 		earlier, repeated := seen[o.name]
@@ -135,4 +139,12 @@ func checkUnused(env *face.Env, opts []option, changes map[byte]string) bool {
 		}
 	}
 	return true
+}
+
+// trimNumber removes the blanks, plus sign and zeros that strtoll(3) allows before a decimal number.
+func trimNumber(text string) string {
+	if n, err := strconv.ParseInt(strings.TrimLeft(text, " \t\n"), 10, 64); err == nil {
+		return strconv.FormatInt(n, 10)
+	}
+	return text
 }

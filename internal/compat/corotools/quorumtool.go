@@ -64,6 +64,7 @@ func QuorumTool(ctx context.Context, env *face.Env, args []string) face.Code {
 	}
 	o := quorumOptions{command: 's', order: 'a'}
 	for _, x := range opts {
+		x.arg = trimNumber(x.arg)
 		switch x.name {
 		case 'h':
 			env.Printf("%s", quorumUsage)

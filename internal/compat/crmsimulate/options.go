@@ -42,6 +42,8 @@ type options struct {
 	help, version                             bool
 	raw                                       []string // as typed, for the XML head
 	unused                                    []string // operands, which the peer ignores
+
+	silent bool // --output-as=none
 }
 
 // parse reads the command line.
@@ -54,7 +56,13 @@ func parse(args []string) (*options, error) {
 	for _, group := range []string{"all", "artifact", "operations", "output", "source", "synthetic"} {
 		f.BoolVar(&o.help, "help-"+group, false, "")
 	}
-	if err := f.Parse(args); err != nil {
+	set := func(flag *pflag.Flag, value string) error {
+		if flag.NoOptDefVal == "true" { // Pacemaker ignores the value of a switch
+			value = "true"
+		}
+		return f.Set(flag.Name, value)
+	}
+	if err := f.ParseAll(args, set); err != nil {
 		if errors.Is(err, pflag.ErrHelp) {
 			o.help = true
 			return o, nil
@@ -67,6 +75,8 @@ func parse(args []string) (*options, error) {
 	}
 	switch *format {
 	case "text", "":
+	case "none":
+		o.silent = true
 	case "xml":
 		o.xml = true
 	default:

@@ -31,7 +31,11 @@ func Tool(ctx context.Context, env *face.Env, args []string) face.Code {
 		for _, a := range o.unused {
 			env.WarnUnused(a)
 		}
-		err = run(ctx, env, o)
+		own := *env
+		if o.silent {
+			own.Stdout = io.Discard
+		}
+		err = run(ctx, &own, o)
 	}
 	var f *face.Failure
 	var format *unknownFormat

@@ -92,7 +92,9 @@ var withoutUnclean = strings.NewReplacer("> UNCLEAN (online)<", "> online<", "> 
 // purposes are the differences that docs/tool-options.md lists: patterns for the command line and for
 // both answers, which begin with their exit codes. A pattern that is too wide hides faults.
 var purposes = []struct{ line, peer, ours, why string }{
-	{"", "", "^(1|64) .*(unexpected argument|cannot be combined|only once|has no effect|does not accept a value).*; nothing was changed", "a change with an argument that would be dropped is refused"},
+	{`crm_(node|ticket|shadow|simulate)|stonith_admin|(cibadmin|crm_resource).* (-[DdE]|--(delet|eras|force-))`, "",
+		"^64 .*(unexpected argument|conflicts with|more than once|has no effect|accept a value).*; nothing was changed",
+		"a destructive change with an argument that would be dropped is refused"},
 	{"", "Could not connect to the CIB: Update does not conform|CIB query failed", "", "a document that is not valid is shown, as far as it is understood"},
 	{"CIB_user=| -U ", `^0 \x00|Schema validation of configuration is disabled`, "^4 ", "who may see nothing is told so"},
 	{"", "^76 .*Protocol (not supported|violated)", "", "documents of a newer feature set are taken"},
@@ -121,7 +123,6 @@ var purposes = []struct{ line, peer, ours, why string }{
 	{"crm_resource.* -u P-", "", "Invalid duration", "a lifetime that is over is refused"},
 	{"crm_simulate.* -i .*_(start|stop)_0", `fail-count="?1\b`, "1000000|INFINITY", "a failed start or stop counts as INFINITY"},
 	{"crm_mon.* -h$", "Missing argument", "^0 ", "-h alone is help"},
-	{"attrd_updater.* -d ", "^102 ", "^64 .*is not a duration", "a delay that is none is refused"},
 	{"cibadmin.* -[CR] ", "^78 ", "^(70|105) .*(unknown section|: not found)", "a section or path that is not there is named"},
 	{"crm_attribute.* -D", "^0 Deleted", "^76 .*invalid section", "a section or path that is not there is named"},
 	{"", "^0 ", "^78 .*orders \\S+ before itself", "an order of a resource with itself is refused"},
@@ -131,7 +132,6 @@ var purposes = []struct{ line, peer, ours, why string }{
 	{"crm_simulate.* -S.* -u |crm_simulate.* -u .* -[SX]", `^0 .*(Node \S+: pending|pending="true"|name="(far|guest|rem)[^>]*type="member")`, "^0 ", "guests stay guests when a node is brought up"},
 	{"crm_simulate.* -u .*(-S|-X|--in-place)|crm_simulate.* -S.* -u ", `^0 .*Revised.*(OFFLINE: \[[^]]* (guest|bundle|far)|Node (guest|bundle|far)\S+: UNCLEAN)`, "^0 .*Revised.*(Guest|Remote)Online", "guests stay guests when a node is brought up"},
 	{"crmadmin.* --text-fancy|crm_resource.* --list-.* --text-fancy", "^0 [^\\n]*:\\n", "^0 ", "each list has one form"},
-	{`stonith_admin.* -[IQKMLlsHh] .*-[IQKMLrd]\b`, "^(64|102) ", "^(64|102) ", "of several commands the last counts"},
 	{"crm_resource.* -d ", "^0 [^\x00]*Deleted", "^0 .*Deleted.*Deleted", "a meta attribute is deleted in a group and all its members"},
 	{`iso8601.* -p .* [+-]\d\d:\d\d/.*Z`, "^0 ", "^0 ", "the start of a period keeps its offset"},
 	{"cibadmin.* -C -o ", "^70 .*Invalid argument", "^78 .*is not allowed in", "an element that its section cannot hold is invalid"},

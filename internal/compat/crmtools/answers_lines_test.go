@@ -55,6 +55,9 @@ func (s *speaker) line() []string {
 			words = slices.Insert(words, at, strings.Fields(o)...)
 		}
 	}
+	if s.often(*answerSloppy) {
+		return s.addMistake(words)
+	}
 	return words
 }
 

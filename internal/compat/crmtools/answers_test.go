@@ -313,6 +313,7 @@ func wePerform(ctx context.Context, dir string, env map[string]string, input []b
 	var out, errs bytes.Buffer
 	e := &face.Env{Stdin: bytes.NewReader(input), Stdout: &out, Stderr: &errs, Name: words[0], Version: "test", Now: func() time.Time { return time.Now().UTC() },
 		Socket: filepath.Join(dir, "none.sock"), Getenv: func(name string) string { return env[name] }}
+	e.DivertWarning = func(string) bool { return true } // as for a script
 	tool := Lookup(words[0])
 	if words[0] == "crm_simulate" {
 		tool = crmsimulate.Tool

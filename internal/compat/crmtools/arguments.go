@@ -1,6 +1,7 @@
 package crmtools
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,12 +10,11 @@ import (
 )
 
 // argumentRules describe what a tool does with its command line. The zero value takes no
-// operands and treats every call as a change, so a tool without rules is the strictest.
-// Lists are long option names, separated by spaces.
+// operands and changes nothing. Lists are long option names, separated by spaces.
 type argumentRules struct {
 	ownOperands bool              // the tool uses or refuses operands itself
-	readOnly    bool              // no call changes the cluster
-	changes     string            // if not empty, only calls with one of these do
+	changes     string            // options that change the cluster
+	destructive string            // further changes, which a dropped argument could turn against the wrong target
 	commands    string            // of these, the tool carries out only one
 	lastWins    string            // each of these cancels those given before it
 	needs       map[string]string // options that have an effect only beside one of some others
@@ -25,10 +25,8 @@ type argumentRules struct {
 func rulesOf(tool string) argumentRules {
 	const setAttribute = "update attr-value delete delete-attr"
 	switch tool {
-	case "crm_diff", "crm_mon", "crm_rule", "crm_verify", "crmadmin", "fence_watchdog", "iso8601":
-		return argumentRules{readOnly: true}
 	case "crm_error", "crm_report":
-		return argumentRules{readOnly: true, ownOperands: true}
+		return argumentRules{ownOperands: true}
 	case "attrd_updater":
 		const changes = "update old-update update-both update-delay delete"
 		return argumentRules{changes: changes + " refresh", excludes: map[string]string{"all": changes}}
@@ -39,27 +37,31 @@ func rulesOf(tool string) argumentRules {
 		return argumentRules{changes: "delete delete-attr", commands: "delete delete-attr query get-value"}
 	case "crm_node":
 		const queries = "cluster-id list name name-for-id partition quorum"
-		return argumentRules{changes: "remove", commands: "remove " + queries, lastWins: queries}
+		return argumentRules{destructive: "remove", commands: "remove " + queries, lastWins: queries}
 	case "crm_ticket":
-		return argumentRules{changes: "grant revoke standby activate set-attr delete-attr cleanup",
+		return argumentRules{destructive: "grant revoke standby activate set-attr delete-attr cleanup",
 			commands: "grant revoke cleanup info details raw query-xml constraints get-attr",
 			needs:    map[string]string{"xml-file": "info details raw query-xml constraints get-attr"}}
 	case "crm_shadow":
 		const changes = "create create-empty commit delete reset edit"
-		return argumentRules{ownOperands: true, changes: changes, commands: changes + " which display diff file switch"}
+		return argumentRules{ownOperands: true, destructive: changes,
+			commands: changes + " which display diff file switch"}
 	case "cibadmin":
 		const changes = "upgrade erase bump create modify patch replace delete delete-all"
 		const partial = "query create modify patch replace delete delete-all empty md5-sum md5-sum-versioned"
-		return argumentRules{ownOperands: true, changes: changes, commands: changes + " query empty md5-sum md5-sum-versioned",
+		return argumentRules{ownOperands: true, changes: changes, destructive: "erase delete delete-all",
+			commands: changes + " query empty md5-sum md5-sum-versioned",
 			needs:    map[string]string{"scope": partial, "xpath": partial},
 			excludes: map[string]string{"xml-text": "xml-file xml-pipe", "xml-pipe": "xml-file"}}
 	case "stonith_admin":
-		return argumentRules{changes: "register deregister register-level deregister-level fence unfence reboot confirm cleanup",
-			commands: commandNames(fencingCommands),
-			needs:    map[string]string{"cleanup": "history", "device": "register-level deregister-level", "index": "register-level deregister-level"}}
+		return argumentRules{changes: "register deregister register-level deregister-level",
+			destructive: "fence unfence reboot confirm cleanup",
+			commands:    commandNames(fencingCommands),
+			needs:       map[string]string{"cleanup": "history", "device": "register-level deregister-level", "index": "register-level deregister-level"}}
 	case "crm_resource":
 		return argumentRules{ownOperands: true, commands: commandNames(resourceCommands),
-			changes: "cleanup refresh set-parameter delete-parameter move ban clear delete fail restart force-demote force-stop force-start force-promote",
+			changes:     "cleanup refresh set-parameter delete-parameter move ban clear fail restart",
+			destructive: "delete force-demote force-stop force-start force-promote",
 			needs: map[string]string{"node": "cleanup refresh move ban clear fail restart", "lifetime": "move ban",
 				"operation": "cleanup", "interval": "cleanup", "parameter-value": "set-parameter",
 				"all": "list-options", "element": "set-parameter delete-parameter"},
@@ -88,6 +90,14 @@ func (g givenOption) among(names string) bool { return slices.Contains(strings.F
 // record sets an option and remembers it for checkUnused.
 func (f *flags) record(flag *pflag.Flag, value string) error {
 	name := flag.Name
+	if flag.Value.Type() == "boolfunc" && value != "true" {
+		return fmt.Errorf("option '--%s' doesn't allow an argument", name)
+	}
+	isScript := f.env.Name == "crm_master" || f.env.Name == "crm_standby"
+	if words := strings.Fields(value); isScript && len(words) > 0 && words[0] != value { // they expand it unquoted
+		f.mistakes = append(f.mistakes, fmt.Sprintf("reading --%s %q as %q", name, value, words[0]))
+		value = words[0]
+	}
 	if slices.Contains([]string{"host", "uname", "host-uname", "node-uname"}, name) {
 		name = "node"
 	}
@@ -106,14 +116,25 @@ func (f *flags) hasAny(names string) bool {
 	return slices.ContainsFunc(f.given, func(g givenOption) bool { return g.among(names) })
 }
 
-func (f *flags) calledByAgent() bool { return f.env.Getenv("OCF_RESOURCE_INSTANCE") != "" }
+// lastOf returns the last of some options on the command line, or the zero value.
+func (f *flags) lastOf(names string) givenOption {
+	for _, g := range slices.Backward(f.given) {
+		if g.among(names) {
+			return g
+		}
+	}
+	return givenOption{}
+}
 
-// checkUnused refuses a change with an argument that would be dropped. Pacemaker's tools
-// accept such calls, so queries and resource agents only get a warning about operands:
-// failing a monitor over a stray word would stop a healthy resource.
+func (f *flags) calledByAgent() bool {
+	return f.env.Agent != nil || f.env.Getenv("OCF_RESOURCE_INSTANCE") != ""
+}
+
+// checkUnused warns about the arguments that Pacemaker's tools drop silently. It refuses them only
+// in a destructive call, and never for an agent, whose resource would fail.
 func (f *flags) checkUnused() error {
 	rules := rulesOf(f.env.Name)
-	strict := !rules.readOnly && (rules.changes == "" || f.hasAny(rules.changes)) && !f.calledByAgent()
+	strict := f.hasAny(rules.destructive) && !f.calledByAgent()
 	for _, operand := range f.Args() {
 		switch {
 		case rules.ownOperands || operand == "": // an unset shell variable in quotes
@@ -123,25 +144,33 @@ func (f *flags) checkUnused() error {
 			f.env.WarnUnused(operand)
 		}
 	}
-	if !strict {
-		return nil
-	}
-	for i, g := range f.given {
-		if needs, ok := rules.needs[g.name]; g.value != "" && (ok && !f.hasAny(needs) || f.hasAny(rules.excludes[g.name])) {
-			return fmt.Errorf("--%s has no effect on this command", g.name)
+	for _, mistake := range f.listMistakes(rules) {
+		if strict {
+			return errors.New(mistake)
 		}
-		if flag := f.Lookup(g.name); flag != nil && flag.Value.Type() == "boolfunc" && g.value != "true" {
-			return fmt.Errorf("--%s does not accept a value", g.name)
+		f.env.WarnTolerated("%s", mistake)
+	}
+	return nil
+}
+
+// listMistakes describes the options that have no effect or contradict each other.
+func (f *flags) listMistakes(rules argumentRules) []string {
+	out := slices.Clone(f.mistakes)
+	isChange := f.hasAny(rules.changes + " " + rules.destructive)
+	for i, g := range f.given {
+		needs, restricted := rules.needs[g.name]
+		if isChange && g.value != "" && (restricted && !f.hasAny(needs) || f.hasAny(rules.excludes[g.name])) {
+			out = append(out, fmt.Sprintf("--%s has no effect on this command", g.name))
 		}
 		for _, earlier := range f.given[:i] {
 			switch {
 			case earlier == g:
 			case earlier.name == g.name && (g.among(targetOptions) || g.among(rules.commands)):
-				return fmt.Errorf("--%s can be given only once", g.name)
+				out = append(out, fmt.Sprintf("--%s is given more than once", g.name))
 			case earlier.among(rules.commands) && g.among(rules.commands):
-				return fmt.Errorf("--%s cannot be combined with --%s", earlier.name, g.name)
+				out = append(out, fmt.Sprintf("--%s conflicts with --%s", earlier.name, g.name))
 			}
 		}
 	}
-	return nil
+	return out
 }

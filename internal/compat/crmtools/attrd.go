@@ -6,8 +6,8 @@ import (
 	"errors"
 	"regexp"
 	"slices"
+	"strings"
 
-	"mainstay/cib"
 	"mainstay/internal/api/client"
 	"mainstay/internal/face"
 	"mainstay/ops"
@@ -64,11 +64,11 @@ func (o *attrdOptions) complete(f *flags) face.Code {
 		return f.usage("--wait= must be one of 'no', 'local', 'cluster'")
 	}
 	if o.delay != "" && o.command != "" {
-		d, err := cib.ParseDuration(o.delay)
-		if err != nil {
-			return f.usage("-d: %v", err)
+		if d, ok := f.parseLooseDuration(o.delay); ok {
+			o.change.Delay = new(ops.InMillis(d))
+		} else {
+			f.env.WarnTolerated("ignoring the invalid duration %q", o.delay)
 		}
-		o.change.Delay = new(ops.InMillis(d))
 	} else if o.command == "B" || o.command == "Y" {
 		f.out.note("Warning: '%s' command given without required --delay", o.command)
 	}
@@ -137,7 +137,7 @@ func (o *attrdOptions) update(ctx context.Context, env *face.Env) (err error) {
 				change.Value = known[i].Value
 			}
 		}
-		if err := env.Client().Tell(ctx, change); err != nil {
+		if err := sendAttribute(ctx, env, change); err != nil {
 			return err
 		}
 	}
@@ -174,7 +174,8 @@ func (o *attrdOptions) query(ctx context.Context, out *reply) error {
 		if err != nil {
 			return err
 		}
-		if list = slices.DeleteFunc(list, func(a ops.Attribute) bool { return a.Node != node }); len(list) == 0 {
+		list = slices.DeleteFunc(list, func(a ops.Attribute) bool { return !strings.EqualFold(a.Node, node) })
+		if len(list) == 0 {
 			list = []ops.Attribute{{Node: node, Name: name}}
 		}
 	}

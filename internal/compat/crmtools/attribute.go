@@ -11,8 +11,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/spf13/pflag"
-
 	"mainstay/cib"
 	"mainstay/intent"
 	"mainstay/internal/face"
@@ -26,6 +24,7 @@ type attributeOptions struct {
 	update, def, lifetime, node, section  string
 	query, remove, quiet, utilization     bool
 	isSet, hasDefault, byPromotion        bool
+	emptyName                             bool // -n "" matches no attribute, whereas a query without -n lists all
 	waitsForAll                           bool
 	out                                   *reply // nil: text only
 }
@@ -85,13 +84,7 @@ func (o *attributeOptions) finer(f *flags, args []string) {
 
 // lastCommand decides between setting, deleting and asking: of several, the last counts.
 func (o *attributeOptions) lastCommand(f *flags) {
-	last := "query"
-	f.Visit(func(g *pflag.Flag) { // in the order of the command line
-		switch g.Name {
-		case "update", "attr-value", "delete", "delete-attr", "query", "get-value":
-			last = g.Name
-		}
-	})
+	last := f.lastOf("update attr-value delete delete-attr query get-value").name
 	o.isSet = last == "update" || last == "attr-value"
 	o.remove = last == "delete" || last == "delete-attr"
 }
@@ -99,18 +92,15 @@ func (o *attributeOptions) lastCommand(f *flags) {
 // lastSection is where the attribute lives: -l, -t and -z all say that, and of several the last counts.
 func (o *attributeOptions) lastSection(f *flags) string {
 	section := o.lifetime // which scripts choose by themselves
-	f.Visit(func(g *pflag.Flag) {
-		switch g.Name {
-		case "lifetime", "type":
-			section = g.Value.String()
-		case "utilization":
-			section = "nodes"
-		}
-	})
+	if last := f.lastOf("lifetime type utilization"); last.name == "utilization" {
+		section = "nodes"
+	} else if last.name != "" {
+		section = strings.ToLower(last.value)
+	}
 	switch {
 	case section == "reboot", section == "" && o.byPromotion:
 		return "status"
-	case section == "forever", section == "" && o.node != "":
+	case section == "forever", section == "" && f.hasAny("node"):
 		return "nodes"
 	}
 	return cmp.Or(section, "crm_config")
@@ -118,7 +108,7 @@ func (o *attributeOptions) lastSection(f *flags) string {
 
 // complete fills in what follows from other options.
 func (o *attributeOptions) complete(f *flags) face.Code {
-	if o.byPromotion {
+	if o.byPromotion && f.lastOf("promotion name").name != "name" {
 		rsc := o.promotion
 		if rsc == "\x00" || rsc == "" {
 			rsc = f.env.Getenv("OCF_RESOURCE_INSTANCE")
@@ -132,7 +122,7 @@ func (o *attributeOptions) complete(f *flags) face.Code {
 	clusterWide := slices.Contains([]string{"crm_config", "rsc_defaults", "op_defaults", "tickets"}, o.section)
 	// On a file, defaults need --node: the local host name is looked up otherwise.
 	if clusterWide && o.node != "" && (o.isSet || o.remove) && !f.calledByAgent() && !(o.ofNode() && f.env.CIBFile() != "") {
-		return f.usage("--node has no effect on %s, which applies to the whole cluster", o.section)
+		f.env.WarnTolerated("--node has no effect on %s, which applies to the whole cluster", o.section)
 	}
 	if _, err := regexp.Compile(o.pattern); err != nil {
 		f.env.Errorf("  invalid pattern: %v\n", err)
@@ -140,6 +130,8 @@ func (o *attributeOptions) complete(f *flags) face.Code {
 	}
 	if o.pattern != "" {
 		o.name = ""
+	} else if o.emptyName = o.name == "" && f.hasAny("name attr-name"); o.emptyName && !o.isSet {
+		f.env.WarnTolerated("the attribute name is empty")
 	}
 	return face.OK
 }
@@ -152,7 +144,7 @@ func (o attributeOptions) ofNode() bool {
 // nameless refuses a change of nothing.
 func (o attributeOptions) nameless(env *face.Env) error {
 	switch {
-	case o.name != "" || o.pattern != "" || o.id != "":
+	case o.name != "" || o.pattern != "" || o.id != "", o.emptyName && o.remove:
 		return nil
 	case o.remove:
 		return o.complain(env, face.Usage, "Error: must specify attribute name or pattern to delete")
@@ -169,7 +161,7 @@ func runAttribute(ctx context.Context, env *face.Env, o attributeOptions) error 
 			return err
 		}
 		if o.section == "status" && !o.utilization && env.CIBFile() == "" && (o.isSet || o.remove) {
-			if err := o.nameless(env); err != nil {
+			if err := o.nameless(env); err != nil || o.emptyName && o.remove {
 				return err
 			}
 			return setTransient(ctx, env, o)
@@ -184,6 +176,7 @@ func (o attributeOptions) runOn(ctx context.Context, env *face.Env) error {
 	if err != nil {
 		return err
 	}
+	o.node = spellNode(root, o.node)
 	h, err := holderOf(root, o)
 	var told *face.Failure
 	if err == nil && o.pattern != "" && (o.isSet || o.remove) && o.section != "status" && o.section != "nodes" {
@@ -340,7 +333,8 @@ func (o attributeOptions) complain(env *face.Env, code face.Code, text string) e
 func (o attributeOptions) matching(h intent.Holder) []intent.Pair {
 	pattern := regexp.MustCompile(o.pattern) // checked when options were read
 	return slices.DeleteFunc(h.All(), func(p intent.Pair) bool {
-		return o.id != "" && p.ID != o.id || o.name != "" && p.Name != o.name || o.pattern != "" && !pattern.MatchString(p.Name)
+		return o.id != "" && p.ID != o.id || (o.name != "" || o.emptyName) && p.Name != o.name ||
+			o.pattern != "" && !pattern.MatchString(p.Name)
 	})
 }
 
@@ -470,7 +464,7 @@ func setTransient(ctx context.Context, env *face.Env, o attributeOptions) error 
 	for _, n := range names {
 		set := ops.SetAttribute{Node: o.node, Name: n, Value: o.update, Delete: o.remove, Set: o.setName,
 			Sync: true, Agent: env.Agent != nil && !o.waitsForAll}
-		if err := c.Tell(ctx, set); err != nil {
+		if err := sendAttribute(ctx, env, set); err != nil {
 			return err
 		}
 	}
@@ -480,7 +474,7 @@ func setTransient(ctx context.Context, env *face.Env, o attributeOptions) error 
 // targetNode is the node that an attribute command is about: the one named, the one
 // that the calling agent works for, or this one.
 func targetNode(ctx context.Context, env *face.Env, name string) (string, error) {
-	if name != "" && name != "auto" && name != "localhost" {
+	if name != "" && !strings.EqualFold(name, "auto") && !strings.EqualFold(name, "localhost") {
 		return name, nil
 	}
 	if host := env.Getenv("OCF_RESKEY_CRM_meta_physical_host"); host != "" && env.Getenv("OCF_RESKEY_CRM_meta_container_attribute_target") == "host" {

@@ -5,8 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/spf13/pflag"
-
 	"mainstay/cib"
 	"mainstay/intent"
 	"mainstay/internal/face"
@@ -110,7 +108,7 @@ func standbyLifetime(ctx context.Context, env *face.Env, o attributeOptions) str
 	if err != nil {
 		return "reboot"
 	}
-	if p := intent.Node(root, name); p != nil {
+	if p := intent.Node(root, spellNode(root, name)); p != nil {
 		if _, ok := intent.GetNode(p, intent.Params, "standby"); ok {
 			return "forever"
 		}
@@ -137,18 +135,19 @@ func notConfigured(ctx context.Context, env *face.Env, rsc, node string) string 
 	return "Node '" + node + "'"
 }
 
-// deletes tells whether the last command that was given is to delete.
-func deletes(f *flags) bool {
-	last := false
-	f.Visit(func(g *pflag.Flag) { // in the order of the command line
-		switch g.Name {
-		case "query", "get-value":
-			last = false
-		case "delete", "delete-attr":
-			last = true
+// clearsFailCount reports whether the last command is to delete, which old scripts write as "-v 0".
+func clearsFailCount(f *flags) (clears bool) {
+	for _, g := range f.given {
+		switch {
+		case g.among("query get-value"):
+			clears = false
+		case g.among("delete delete-attr"), g == givenOption{"attr-value", "0"}:
+			clears = true
+		case g.name == "attr-value":
+			f.env.WarnUnused("-v " + g.value)
 		}
-	})
-	return last
+	}
+	return clears
 }
 
 // crmFailcount is crm_failcount: how often a resource failed, per node.
@@ -168,13 +167,14 @@ func crmFailcount(ctx context.Context, env *face.Env, args []string) face.Code {
 	f.BoolVarP(&quiet, "old-quiet", "Q", false, "")
 	f.BoolVar(&query, "get-value", false, "")
 	f.BoolVar(&remove, "delete-attr", false, "")
-	f.String("attr-value", "", "")
-	f.String("attr-id", "", "")
-	f.hide("uname", "lifetime", "old-quiet", "get-value", "delete-attr", "attr-value", "attr-id")
+	f.StringP("attr-value", "v", "", "")
+	f.StringP("attr-id", "i", "", "")
+	f.StringVar(&rsc, "resource-id", "", "")
+	f.hide("uname", "lifetime", "old-quiet", "get-value", "delete-attr", "attr-value", "attr-id", "resource-id")
 	if code, done := f.parse(args); done {
 		return code
 	}
-	remove = remove && deletes(f)
+	remove = clearsFailCount(f)
 	missing := ""
 	switch here := env.Getenv("OCF_RESKEY_CRM_meta_on_node") != "" || env.CIBFile() == ""; {
 	case !query && !remove:
@@ -223,7 +223,7 @@ func crmFailcount(ctx context.Context, env *face.Env, args []string) face.Code {
 // failuresOn is the fail count on a node. One that there is not is told, and has none: that is no
 // failure, as the peer has it.
 func failuresOn(env *face.Env, root *cib.Elem, node, rsc, op, interval string) string {
-	p, err := intent.NeedNode(root, node)
+	p, err := intent.NeedNode(root, spellNode(root, node))
 	if err != nil {
 		env.Errorf("crm_attribute: Could not map name=%s to a UUID\n  %v\n", node, err)
 		return ""

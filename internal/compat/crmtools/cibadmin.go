@@ -74,9 +74,10 @@ func cibadmin(ctx context.Context, env *face.Env, args []string) face.Code {
 	f.StringP("timeout", "t", "", "")
 	f.StringVarP(&env.User, "user", "U", "", "act with the permissions of this user (root and hacluster only)")
 	f.StringP("node", "N", "", "")
+	f.String("host", "", "")
 	f.StringVarP(&o.marking, "show-access", "S", "", "show the user's read and write access as text, color or namespace (with -Q and -U)")
 	f.optional("show-access", "auto")
-	f.hide("extended-version", "local", "sync-call", "timeout", "node")
+	f.hide("extended-version", "local", "sync-call", "timeout", "node", "host")
 	if code, done := f.parse(args); done {
 		return code
 	}
@@ -85,11 +86,22 @@ func cibadmin(ctx context.Context, env *face.Env, args []string) face.Code {
 	} else if f.NArg() > 0 {
 		return f.stray()
 	}
+	o.dropUnknownScope(env)
 	call := "Call"
 	if env.CIBFile() == "" { // the peer names the call where it waits for a daemon's answer
 		call = "Call " + o.call()
 	}
 	return cibSay(env, call, o.run(ctx, f))
+}
+
+// dropUnknownScope has --modify and --replace search the whole CIB if their section does not exist,
+// as Pacemaker does.
+func (o *cibOptions) dropUnknownScope(env *face.Env) {
+	known := append([]string{"", "all", "cib", "crm_config", "nodes", "rsc_defaults", "op_defaults"}, without...)
+	if (o.action == "modify" || o.action == "replace") && !slices.Contains(append(known, "status"), o.scope) {
+		env.WarnTolerated("ignoring the unknown section %q", o.scope)
+		o.scope = ""
+	}
 }
 
 // call is the peer's name for what is asked of the CIB.

@@ -36,8 +36,8 @@ func crmadmin(ctx context.Context, env *face.Env, args []string) face.Code {
 		return code
 	}
 	text, _ := f.GetString("timeout")
-	limit, err := cib.ParseDuration(text)
-	if err != nil || !startsWithDigit(text) {
+	limit, ok := f.parseLooseDuration(text)
+	if !ok {
 		return f.usage("Error parsing option %s", face.AsTyped(f.Lookup("timeout"), args))
 	}
 	if command == "" {
@@ -45,6 +45,7 @@ func crmadmin(ctx context.Context, env *face.Env, args []string) face.Code {
 		return face.Usage
 	}
 	a := &administration{reply: r, quiet: quiet, bash: bash, timeout: cmp.Or(limit, defaultReplyTimeout)}
+	var err error
 	switch command {
 	case "status":
 		err = a.controller(ctx, node)
@@ -198,7 +199,7 @@ func (a *administration) nodes(ctx context.Context, kinds string) error {
 	if err != nil {
 		return err
 	}
-	words := strings.Split(kinds, ",")
+	words := strings.Fields(strings.ReplaceAll(kinds, ",", " "))
 	all := kinds == "" || slices.Contains(words, "all")
 	var list []*cib.Elem
 	order := []status.NodeKind{status.Member, status.Guest, status.Remote}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"strconv"
+	"strings"
 
 	"mainstay/internal/face"
 )
@@ -38,7 +39,7 @@ func crmError(_ context.Context, env *face.Env, args []string) face.Code {
 		return r.end(nil)
 	}
 	for _, a := range f.Args() {
-		n, err := strconv.Atoi(a)
+		n, err := strconv.Atoi(strings.TrimSpace(a))
 		if n = min(n, math.MaxInt32); err != nil {
 			n = math.MinInt32
 		}

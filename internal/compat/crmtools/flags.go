@@ -38,6 +38,8 @@ type flags struct {
 	helpAll bool
 	given   []givenOption
 	out     *reply // of tools that can answer in XML
+
+	mistakes []string // found while parsing; see checkUnused
 }
 
 // newFlags makes the options that every tool has.
@@ -94,7 +96,7 @@ func (f *flags) command(c [4]string, chosen func(value string)) {
 
 // parse reads the arguments; done means that there is nothing more to do.
 func (f *flags) parse(args []string) (code face.Code, done bool) {
-	err := f.ParseAll(f.attached(args), f.record)
+	err := f.ParseAll(f.respell(args), f.record)
 	if f.out != nil {
 		if unknown := f.out.known(); unknown != nil {
 			return f.out.end(unknown), true
@@ -129,7 +131,7 @@ func (f *flags) misread(err error, args []string) face.Code {
 	var missing *pflag.ValueRequiredError
 	var invalid *pflag.InvalidValueError
 	switch {
-	case slices.Contains([]string{"cibadmin", "crm_shadow", "crm_failcount", "crm_standby", "crm_master"}, f.env.Name):
+	case f.usesGetopt():
 		f.env.Errorf("%s: %s\n%s", f.env.Name, getoptText(err, face.OptionText(err, args)), f.helpText())
 		return face.Usage
 	case errors.As(err, &missing), errors.As(err, &invalid): // told before there is an answer in XML
@@ -184,33 +186,6 @@ func joinOptional(args []string, names ...string) []string {
 				if args[i] != "" { // an empty value is the same as none
 					a = n + "=" + args[i]
 				}
-				break
-			}
-		}
-		out = append(out, a)
-	}
-	return out
-}
-
-// attached takes apart short options that stand together, where one of them may have a value:
-// in "-rLo" the value of -L is "o".
-func (f *flags) attached(args []string) []string {
-	var out []string
-	for _, a := range args {
-		if len(a) < 3 || a[0] != '-' || a[1] == '-' {
-			out = append(out, a)
-			continue
-		}
-		for i := 1; i < len(a); i++ {
-			o := f.ShorthandLookup(a[i : i+1])
-			if o == nil || o.NoOptDefVal == "" {
-				break
-			}
-			if rest := a[i+1:]; rest != "" && rest[0] != '=' && o.NoOptDefVal != "true" && o.NoOptDefVal != "+1" {
-				if i > 1 {
-					out = append(out, a[:i])
-				}
-				a = "-" + a[i:i+1] + "=" + rest
 				break
 			}
 		}

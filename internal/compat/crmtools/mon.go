@@ -8,13 +8,9 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
-
-	"github.com/spf13/pflag"
 
 	"mainstay/cib"
 	"mainstay/internal/api/client"
@@ -101,9 +97,11 @@ func crmMon(ctx context.Context, env *face.Env, args []string) face.Code {
 	if o.bans = f.Changed("neg-locations"); o.view.BanPrefix == "\x00" {
 		o.view.BanPrefix = ""
 	}
-	if !plainSpan().MatchString(o.interval) {
+	interval, ok := f.parseLooseDuration(o.interval)
+	if !ok || !startsWithDigit(strings.TrimSpace(o.interval)) {
 		return f.usage("Invalid value for -i: %s\n  expected a number with a unit, such as 5s or 2min", o.interval)
 	}
+	o.interval = itoa(int(interval.Milliseconds())) + "ms"
 	if n, err := strconv.Atoi(o.fencing); err == nil && n > 3 {
 		return f.usage("Fence history must be 0-3")
 	}
@@ -128,11 +126,6 @@ func crmMon(ctx context.Context, env *face.Env, args []string) face.Code {
 	return monSay(env, o.run(ctx, env))
 }
 
-// plainSpan is how long an interval may be said to be: a number, and maybe a unit.
-var plainSpan = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^\s*\d+\s*(ms|msec|us|usec|s|sec|m|min|h|hr)?$`)
-})
-
 // chooseFormat decides between what several options say of it: the last one counts. A format that
 // there is not is text.
 func (o *monOptions) chooseFormat(f *flags, cgi bool) {
@@ -140,8 +133,8 @@ func (o *monOptions) chooseFormat(f *flags, cgi bool) {
 	if o.format = "text"; cgi {
 		o.format = "html"
 	}
-	f.Visit(func(g *pflag.Flag) { // in the order of the command line
-		switch g.Name {
+	for _, g := range f.given {
+		switch g.name {
 		case "output-as":
 			o.format = said
 		case "simple-status":
@@ -153,8 +146,8 @@ func (o *monOptions) chooseFormat(f *flags, cgi bool) {
 		case "disable-ncurses":
 			o.simple, o.asXML, cgi = false, false, false
 		}
-		o.view.Listed = g.Name == "disable-ncurses" || o.view.Listed && g.Name != "as-xml"
-	})
+		o.view.Listed = g.name == "disable-ncurses" || o.view.Listed && g.name != "as-xml"
+	}
 	o.asXML, o.webCGI = o.asXML && o.format == "xml", cgi
 	if o.sink.page != "" {
 		o.format, o.sink.file, o.asXML = "html", o.sink.page, false

@@ -3,6 +3,10 @@ package crmtools
 import (
 	"context"
 	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
 
 	"mainstay/cib"
 	"mainstay/internal/api/client"
@@ -35,12 +39,15 @@ func crmNode(ctx context.Context, env *face.Env, args []string) face.Code {
 	if code, done := f.parse(args); done {
 		return code
 	}
+	if f.lastOf(rulesOf(env.Name).commands).name != "remove" {
+		o.remove = ""
+	}
 	if own := env.Getenv("OCF_RESKEY_CRM_meta_on_node"); o.name && own != "" {
 		o.printf("%s\n", own)
 		o.add(element("node-info", "nodeid", "0", "uname", own)) // the environment has no ID
 		return o.end(nil)
 	}
-	if !(o.id || o.list || o.name || o.partition || o.quorum) && o.nameFor == "" && o.remove == "" {
+	if !(o.id || o.list || o.name || o.partition || o.quorum) && !f.hasAny("name-for-id") && o.remove == "" {
 		env.Errorf("%s", f.helpText())
 		return face.Usage
 	}
@@ -58,7 +65,12 @@ func (o nodeOptions) run(ctx context.Context) error {
 			o.note("%s", dangerousText)
 			return face.Silent(face.Usage)
 		}
-		return o.env.Client().Tell(ctx, ops.RemoveNode{Node: o.remove})
+		err := o.env.Client().Tell(ctx, ops.RemoveNode{Node: o.remove})
+		if err != nil && IsUnknownNode(ctx, o.env, o.remove) { // scripts repeat the removal on every node
+			o.env.WarnTolerated("node %s not found", o.remove)
+			return nil
+		}
+		return err
 	}
 	s, err := o.env.Client().Node(ctx)
 	if err != nil {
@@ -80,6 +92,22 @@ func (o nodeOptions) run(ctx context.Context) error {
 		return o.printName(s)
 	}
 	return nil
+}
+
+// IsUnknownNode reports whether a name or ID is certainly in neither the nodelist nor the CIB.
+func IsUnknownNode(ctx context.Context, env *face.Env, name string) bool {
+	s, err := env.Client().Node(ctx)
+	if err != nil {
+		return false
+	}
+	root, err := env.Client().CIB(ctx)
+	if err != nil {
+		return false
+	}
+	matches := func(uname, id string) bool { return strings.EqualFold(uname, name) || id == name }
+	entries := slices.Concat(root.Path("configuration", "nodes").Kids(), root.Child("status").Kids())
+	return !slices.ContainsFunc(s.Peers, func(p ops.Node) bool { return matches(p.Name, p.ID.String()) }) &&
+		!slices.ContainsFunc(entries, func(e *cib.Elem) bool { return matches(e.Get("uname"), e.ID()) })
 }
 
 // listNodes prints all known nodes, or the members of this partition.
@@ -104,6 +132,14 @@ func (o nodeOptions) listNodes(s *ops.State) {
 
 // printName prints the name of the node with the given ID.
 func (o nodeOptions) printName(s *ops.State) error {
+	var id int64
+	if _, err := fmt.Sscanf(o.nameFor, "%d", &id); err != nil || id <= 0 { // Pacemaker takes these for the local node
+		id = int64(s.SelfID)
+	}
+	if given := o.nameFor; given != strconv.FormatInt(id, 10) {
+		o.nameFor = strconv.FormatInt(id, 10)
+		o.env.WarnTolerated("reading the node ID %q as %d", given, id)
+	}
 	for _, p := range s.Peers {
 		if p.ID.String() == o.nameFor {
 			o.printf("%s\n", p.Name)

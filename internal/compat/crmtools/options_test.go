@@ -40,7 +40,7 @@ const forAllTools = `
 | crm_resource -p with # in the name | Generates an invalid ID and fails (78) | Sets the parameter | Some agents have such parameters |
 | NAME=VALUE arguments of crm_resource | The value ends at the first space; errors name the first option | The whole value is used; errors name the invalid argument | |
 | crm_mon -h without a file | "Missing argument" (64) | Shows the help | |
-| attrd_updater -d with an invalid duration | Accepted | Rejected (64) | The value would be written without any delay |
+| Setting an attribute or parameter with an empty name | Accepted | Rejected (70 or 78) | Nothing could use the value |
 | Colocating or ordering a resource with itself | Accepted | Rejected (78) | The constraint has no effect and is probably a typo |
 | A tag that refers to a missing resource, or deleting a tagged resource | Accepted | Rejected (78) | Constraints on the tag would be ignored afterwards |
 | cibadmin -C with the ID of an existing nested element | Modifies that element | Rejected (78) | --create must not overwrite |
@@ -52,7 +52,7 @@ const forAllTools = `
 | Guest and remote nodes after crm_simulate -u -S | Shown as offline cluster nodes | Shown as guest and remote nodes | Consistent with the output without -u |
 | crm_simulate -i for an unknown node | Creates the node | "Invalid node name" | A typo would simulate a different cluster |
 | cibadmin -C with an element that is not allowed in the section; -P with a patch for a later version | 70; 1 | 78; 103, each with an explanation | Other invalid and stale changes use these exit codes |
-| cibadmin with a section or path that does not exist; crm_attribute -D with such a section | 78, after adding the element at the top level; 0 | 70 or 105; 76, each naming the section or path | The error should identify the wrong name |
+| cibadmin with a path, or -C and -D with a section, that does not exist; crm_attribute -D with such a section | 78, after adding the element at the top level; 0 | 70 or 105; 76, each naming the section or path | The error should identify the wrong name |
 | crm_resource -W and -g for a group with unmanaged members, or a clone with several instances on a node | Counts a node once per member or instance | Counts each node once | Scripts count the lines |
 | crm_resource -M and -B without -N, for a resource that does not require fencing (a fence device or remote connection) or is unmanaged on a lost node | May report "active in 0 locations" (64) | Bans the resource from its current node | -W reports that node |
 | crm_resource -W, -O and -o with the base name of a unique clone's primitive | 105, or no output | Shows all instances | -g and -p also accept that name |
@@ -68,7 +68,7 @@ const forAllTools = `
 | crm_verify with settings that are deprecated but work (score in an order constraint, restart-type) or have no effect (symmetrical with Serialize) | 78 | 0 | A valid configuration should pass |
 | crm_verify with clone-node-max above 1 and no globally-unique | 78 | 0 | As in Pacemaker 3, this makes the clone unique |
 | crm_rule with several rules | Returns the exit code of the last rule | Returns the exit code of the last rule that is not in effect | 0 means that all rules are in effect |
-| A modifying command with an extra argument, a second command or target, or a restriction that does not apply | Ignores the extra input | Rejected (64), except in resource agents ([arguments](tools.md#arguments)) | The change would differ from the one requested |
+| A destructive command with an extra argument, a second command or target, or a restriction that does not apply | Ignores the extra input | Rejected (64), except in resource agents ([arguments](tools.md#arguments)) | The change would differ from the one requested |
 | Several queries, or several mistakes, on one command line | Uses one of them | Uses the last query, and may report a different mistake | |
 | Help text | | Worded differently | |
 | -V | Prints library log messages | Prints nothing extra | |

@@ -202,9 +202,6 @@ func run(t *testing.T, dir, line string, by func(*testing.T, string, []string) (
 func plain(ours, peer string) string {
 	var b strings.Builder
 	for line := range strings.Lines(ours) {
-		if strings.Contains(line, ": warning: ignoring argument ") {
-			continue // the peer ignores it silently
-		}
 		if !strings.HasPrefix(line, "  ") || strings.Contains(peer, line) {
 			b.WriteString(line)
 		}
@@ -246,6 +243,7 @@ func runOurs(t *testing.T, dir string, words []string) (string, string, int) {
 		Getenv: func(name string) string {
 			return map[string]string{"CIB_file": filepath.Join(dir, "cib.xml"), "CIB_shadow_dir": dir}[name]
 		}}
+	env.DivertWarning = func(string) bool { return true } // as for a script
 	tool := Lookup(words[0])
 	if words[0] == "crm_simulate" {
 		tool = crmsimulate.Tool

@@ -22,7 +22,7 @@ import (
 // XML document when it ends.
 type reply struct {
 	env     *face.Env
-	format  string // "text" or "xml"
+	format  string // "text", "xml", "html" or "none"
 	to      string // file, "" and "-" are standard output
 	quiet   bool   // tables of text are left out
 	request string
@@ -74,7 +74,7 @@ func (r *reply) show(blocks ...*view.Block) { r.blocks = append(r.blocks, blocks
 // printf writes text, where the answer is text.
 func (r *reply) printf(format string, args ...any) {
 	switch {
-	case r.xml():
+	case r.xml(), r.format == "none":
 	case r.to != "" && r.to != "-":
 		fmt.Fprintf(&r.text, format, args...)
 	default:
@@ -84,7 +84,7 @@ func (r *reply) printf(format string, args ...any) {
 
 // warnf writes text to standard error, where the answer is text.
 func (r *reply) warnf(format string, args ...any) {
-	if !r.xml() {
+	if !r.xml() && r.format != "none" {
 		r.env.Errorf(format, args...)
 	}
 }
@@ -113,7 +113,7 @@ func (r *reply) again(ctx context.Context, step func() error) error {
 
 // known refuses a format that there is not.
 func (r *reply) known() error {
-	if r.format == "text" || r.format == "xml" || r.format == "html" && r.html {
+	if r.format == "text" || r.format == "xml" || r.format == "none" || r.format == "html" && r.html {
 		return nil
 	}
 	r.env.Errorf("%s: Error creating output format %s: Unknown output format\n", r.env.Name, r.format)
@@ -126,7 +126,7 @@ func (r *reply) known() error {
 
 // finish is end for tools that as text tell an error in the words of say.
 func (r *reply) finish(err error) face.Code {
-	if !r.xml() {
+	if r.format == "text" {
 		code := say(r.env, err)
 		r.end(face.Silent(code))
 		return code
@@ -170,7 +170,7 @@ func (r *reply) end(err error) face.Code {
 		}
 		r.write(doc)
 	} else {
-		r.env.Errorf("%s", text)
+		r.warnf("%s", text)
 	}
 	if r.to != "" && r.to != "-" {
 		if err := hostfs.Save(r.to, r.text.Bytes(), 0o644); err != nil {

@@ -33,7 +33,7 @@ type resourceOptions struct {
 	passing                                  bool // --move ends by itself, as an errand
 	rsc, node, lifetime, operation, interval string
 	kindOf                                   string // -t
-	timeout                                  string
+	timeout, file                            string
 	class, agent, provider                   string
 	options                                  []string
 	overrides                                []cib.Attr // NAME=VALUE behind the options
@@ -89,6 +89,11 @@ func crmResource(ctx context.Context, env *face.Env, args []string) face.Code {
 	if code, done := f.parse(joinOptional(args, "--validate", "--force-check")); done {
 		return code
 	}
+	if o.file != "" {
+		env.UseCIBFile(o.file)
+	}
+	f.repairDuration(&o.timeout)
+	f.repairDuration(&o.interval)
 	if o.expired && o.command != "clear" {
 		return o.end(refuse(face.Usage, "--expired requires --clear or -U"))
 	}
@@ -144,7 +149,12 @@ func (o *resourceOptions) declare(f *flags) {
 	f.BoolVarP(&o.force, "force", "f", false, "override safety checks")
 	f.BoolVarP(&o.quiet, "quiet", "Q", false, "print less output")
 	f.BoolVar(&o.passing, "passing", false, "")
-	f.hide("master", "host", "host-uname", "passing")
+	f.StringVarP(&o.file, "xml-file", "x", "", "")
+	f.command([4]string{"get-property", "G", "="}, func(v string) { o.command, o.arg = "get-property", v })
+	f.command([4]string{"set-property", "S", "="}, func(v string) {
+		o.command, o.arg, o.element, o.quiet = "set-parameter", v, true, true
+	})
+	f.hide("master", "host", "host-uname", "passing", "xml-file", "get-property", "set-property")
 }
 
 // run does what the last command option asked for.
@@ -167,6 +177,7 @@ func (o *resourceOptions) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	o.node = spellNode(root, o.node)
 	c := sched.Unpack(sched.Input{CIB: display.Upgrade(root), Now: o.env.Now()})
 	w := &world{root: root, c: c, f: &view.Frame{Cluster: c, CIB: root, Now: o.env.Now()}}
 	switch {
@@ -205,6 +216,8 @@ func (o *resourceOptions) judge() error {
 		return refuse(face.Usage, "--class, --agent, and --provider can only be used with --validate and --force-*")
 	case o.command == "set-parameter" && !o.f.Changed("parameter-value"):
 		return refuse(face.Usage, "You need to supply a value with the -v option")
+	case o.rsc == "" && o.f.Changed("resource") && slices.Contains(needResource, o.command) && !o.expired:
+		return &intent.NotFound{Kind: "resource"}
 	case o.rsc == "" && (slices.Contains(needResource, o.command) && !(o.command == "clear" && o.expired) || o.executes() && !described):
 		return refuse(face.Usage, "Must supply a resource id with -r")
 	case (o.command == "digests" || o.command == "fail") && o.node == "":
@@ -215,7 +228,7 @@ func (o *resourceOptions) judge() error {
 
 // needResource are the commands that are about one resource.
 var needResource = []string{"query-xml", "query-xml-raw", "get-parameter", "locate", "constraints", "stack", "set-parameter", "delete-parameter",
-	"move", "ban", "clear", "delete", "fail", "restart", "digests"}
+	"move", "ban", "clear", "delete", "fail", "restart", "digests", "get-property"}
 
 // needInstance are the commands to which the instances of a unique clone are known by their numbers only.
 var needInstance = []string{"move", "ban", "clear", "cleanup", "refresh", "restart", "why", "digests", "constraints", "stack"}
@@ -293,6 +306,12 @@ func (o *resourceOptions) runOn(ctx context.Context, w *world) error {
 		return o.queryXML(w, p)
 	case "constraints", "stack":
 		o.constraints(w, p)
+		return nil
+	case "get-property":
+		if value, ok := p.Elem.Lookup(o.arg); ok {
+			o.printf("%s\n", value)
+			o.add(items("properties", o.arg, []string{value}))
+		}
 		return nil
 	case "get-parameter":
 		return o.getParameter(w, p)

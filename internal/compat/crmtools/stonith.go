@@ -54,6 +54,12 @@ var fencingCommands = [][4]string{
 	{"confirm", "C", "=", "confirm to the cluster that a node is powered off"},
 }
 
+// rankFencingCommand orders the commands as Pacemaker does, which carries out the highest of several.
+func rankFencingCommand(name string) int {
+	return slices.Index(strings.Fields("validate list-installed list-registered register query deregister "+
+		"list-targets list metadata reboot fence unfence confirm last history register-level deregister-level"), name)
+}
+
 // stonithAdmin is stonith_admin: fence devices, fencing and its history.
 func stonithAdmin(ctx context.Context, env *face.Env, args []string) face.Code {
 	o := &fencingOptions{}
@@ -61,7 +67,11 @@ func stonithAdmin(ctx context.Context, env *face.Env, args []string) face.Code {
 	o.f, o.reply = f, f.withOutput(args)
 	o.withHTML(f)
 	for _, c := range fencingCommands {
-		f.command(c, func(v string) { o.command, o.arg = c[0], v })
+		f.command(c, func(v string) {
+			if rankFencingCommand(c[0]) >= rankFencingCommand(o.command) {
+				o.command, o.arg = c[0], v
+			}
+		})
 	}
 	f.BoolVarP(&o.cleanup, "cleanup", "c", false, "clear the fencing history (with -H)")
 	f.BoolVarP(&o.broadcast, "broadcast", "b", false, "use the history of all nodes (it is identical on every node)")
@@ -82,6 +92,7 @@ func stonithAdmin(ctx context.Context, env *face.Env, args []string) face.Code {
 	if _, err := cib.ParseDuration(strings.TrimPrefix(o.timeout, "-")); o.timeout != "" && err != nil {
 		return f.usage("%s", face.NoInteger(o.timeout, f.Lookup("timeout"), args))
 	}
+	f.repairDuration(&o.tolerance)
 	if o.command == "" {
 		env.Errorf("%s", f.helpText())
 		return face.Usage
@@ -94,7 +105,7 @@ func stonithAdmin(ctx context.Context, env *face.Env, args []string) face.Code {
 	return o.end(err)
 }
 
-// run does what the last command option asked for.
+// run does what the command option asked for.
 func (o *fencingOptions) run(ctx context.Context) error {
 	switch o.command {
 	case "register":
