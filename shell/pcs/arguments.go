@@ -101,3 +101,53 @@ func withDashes(name string) string {
 
 // unexpected is the error for an argument that a command cannot use.
 func unexpected(arg string) error { return fmt.Errorf("unexpected argument '%s'", arg) }
+
+// keepPairs reads options as the older commands of pcs do: it ignores words without "=", and the
+// last value of a name counts.
+func (s *shell) keepPairs(words []string) []string {
+	var out []string
+	for i, w := range words {
+		name, _, isPair := strings.Cut(w, "=")
+		switch {
+		case !isPair:
+			s.warn("Warning: ignoring argument '%s'", w)
+		case slices.ContainsFunc(words[i+1:], func(later string) bool { return strings.HasPrefix(later, name+"=") }):
+			s.warn("Warning: option '%s' is repeated, using its last value", name)
+		default:
+			out = append(out, w)
+		}
+	}
+	return out
+}
+
+// dropBareWords applies keepPairs to the arguments of "update", for which programs reuse those
+// of "create", including the agent.
+func (s *shell) dropBareWords(id string, words []string) []string {
+	head, parts := split(words, "op", "meta")
+	if p := s.exact(id); p != nil {
+		if p.Up.Elem.Name() == "resources" && slices.Contains(head, "clone") {
+			return words // to be refused: the resource would silently remain a single instance
+		}
+		head = slices.DeleteFunc(head, func(w string) bool {
+			return w == "params" || w == p.Elem.Get("type") || w == agentOf(p.Elem).String()
+		})
+	}
+	out := s.keepPairs(head)
+	for _, p := range parts {
+		if p.key == "meta" {
+			out = append(append(out, p.key), s.keepPairs(p.words)...)
+			continue
+		}
+		for i, w := range p.words {
+			switch {
+			case strings.Contains(w, "=") && i > 0:
+				out = append(out, w)
+			case strings.Contains(w, "=") || i+1 < len(p.words) && strings.Contains(p.words[i+1], "="):
+				out = append(out, p.key, w)
+			default: // an operation without options
+				s.warn("Warning: ignoring argument '%s'", w)
+			}
+		}
+	}
+	return out
+}

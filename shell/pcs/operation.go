@@ -69,7 +69,7 @@ func (s resources) addOp(args []string) error {
 	if p == nil || p.Elem.Name() != "primitive" {
 		return fmt.Errorf("Unable to find resource: %s", args[0])
 	}
-	opts, err := pairs(args[2:])
+	opts, err := pairs(s.keepPairs(args[2:]))
 	if err != nil {
 		return err
 	}

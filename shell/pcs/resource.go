@@ -229,7 +229,7 @@ func (s resources) setMeta(args []string) error {
 	if err := need(args, 2, -1, "resource meta"); err != nil {
 		return err
 	}
-	ps, err := pairs(args[1:])
+	ps, err := pairs(s.keepPairs(args[1:]))
 	if err != nil {
 		return err
 	}
@@ -252,7 +252,7 @@ func updateOf(stonith bool) func(*shell, []string) error {
 		}
 		id := args[0]
 		c := &creation{id: id}
-		if err := s.readCreation(c, args[1:]); err != nil {
+		if err := s.readCreation(c, s.dropBareWords(id, args[1:])); err != nil {
 			return err
 		}
 		p := s.exact(id)
