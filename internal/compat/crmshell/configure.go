@@ -72,7 +72,9 @@ func spellOut(line string) string {
 func (s *Shell) configure(ctx context.Context, line string) error {
 	line = strings.TrimLeft(spellOut(line), " \t")
 	if word, rest := crm.CutWord(line); word == "delete" || word == "rm" {
-		if err := s.stopBeforeDelete(ctx, crm.Words(word + rest)[1:]); err != nil {
+		return s.deleteObjects(ctx, crm.Words(word + rest)[1:])
+	} else if word == "rename" && !s.force {
+		if err := s.checkStopped(ctx, word, line); err != nil {
 			return err
 		}
 	}
@@ -86,10 +88,9 @@ func (s *Shell) configure(ctx context.Context, line string) error {
 
 // stopBeforeDelete stops the active resources of a forced delete while their constraints still
 // order the stops. As in crmsh, this commits the pending changes.
-func (s *Shell) stopBeforeDelete(ctx context.Context, args []string) error {
-	forced := s.force || slices.Contains(args, "--force") || slices.Contains(args, "-f")
+func (s *Shell) stopBeforeDelete(ctx context.Context, line string) error {
 	trial := *s.pending
-	if !forced || s.CIBFile() != "" || s.Node != nil || cib.HasErrors(trial.Run("delete "+quoted(args)).Problems) {
+	if s.CIBFile() != "" || s.Node != nil || cib.HasErrors(trial.Run(line).Problems) {
 		return nil
 	}
 	live, err := s.CIB(ctx)

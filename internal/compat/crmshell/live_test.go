@@ -105,6 +105,21 @@ func TestCorosyncLevel(t *testing.T) {
 	})
 }
 
+func TestRunningResourcesAreNotDeleted(t *testing.T) {
+	runSteps(t, []step{
+		{"configure delete a", 1, "resource a is running, can't delete it"},
+		{"configure delete idle m1", 1, "resource m1 is running"},
+		{"configure delete dbs", 1, "resource dbs is running"},
+		{"configure rename a z", 1, "resource a is running, can't rename it"},
+		{"configure delete idle", 0, ""},
+		{"configure delete g", 0, ""},
+		{"resource unmanage b ;; configure delete b", 0, ""},
+		{"configure delete nosuch", 1, "nosuch"},
+		{"options set core.force yes ;; configure delete nosuch a-on-n1", 0, "object nosuch not found"},
+		{"configure show", 0, "!a-on-n1"},
+	})
+}
+
 func TestCommandsOverSSH(t *testing.T) {
 	need.Root(t) // other users would need sudo
 	runSteps(t, []step{

@@ -3,6 +3,7 @@ package crmshell
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"mainstay/cib"
 	"mainstay/cib/resolve"
 	"mainstay/intent"
+	"mainstay/internal/compat/crmtools"
 	"mainstay/internal/face"
 	"mainstay/internal/workflow/change"
 	"mainstay/shell/crm"
@@ -190,4 +192,22 @@ func (s *Shell) clearNodeState(ctx context.Context, args crm.Arguments) error {
 		return s.runTool(ctx, "stonith_admin", "--confirm="+n.Name)
 	}
 	return &intent.NotFound{Kind: "node", Name: names[0]}
+}
+
+// showNodeXML is "node status" of older versions of crmsh.
+func (s *Shell) showNodeXML(ctx context.Context, args crm.Arguments) error {
+	if args.Has("NODE") {
+		return s.runTool(ctx, "cibadmin", "--query", "--xpath=//nodes/node[@uname='"+args.Get("NODE")+"']")
+	}
+	return s.runTool(ctx, "cibadmin", "--query", "--scope=nodes")
+}
+
+// deleteNode reports an unknown node in crmsh's exact words, which Juju's charm takes for success.
+func (s *Shell) deleteNode(ctx context.Context, args crm.Arguments) error {
+	name := args.Get("NODE")
+	if crmtools.IsUnknownNode(ctx, s.Env, name) {
+		s.reportError(fmt.Errorf("node %s not found in the CIB", name))
+		return face.Silent(face.Error)
+	}
+	return s.runTool(ctx, "crm_node", "--force", "--remove="+name)
 }

@@ -8,7 +8,6 @@ import (
 	"context"
 	"errors"
 	"os"
-	"strings"
 
 	"golang.org/x/term"
 
@@ -68,7 +67,7 @@ func (s *Shell) run(ctx context.Context, args []string) error {
 		return err
 	}
 	if o.version {
-		s.Printf("crm 5.0.0 (%s %s)\n", face.Program, s.Version)
+		s.Printf("crm 5.0.0\n") // nothing else: programs take the last word or number for the version
 		return nil
 	}
 	if o.help {
@@ -78,16 +77,13 @@ func (s *Shell) run(ctx context.Context, args []string) error {
 		return err
 	}
 	defer s.dropTemporaryShadow()
-	words := args
-	if len(args) > 0 && (strings.ContainsAny(args[0], " \t") || len(args) == 2 && strings.ContainsAny(args[1], " \t")) { // a whole command in quotes
-		words = crm.Words(strings.Join(args, " "))
-	}
+	words, line := s.readCommand(args)
 	path, command := descend("", words)
 	if len(command) > 0 && o.file != "" {
 		return face.Failf(face.Usage, "crm: -f cannot be combined with a command\n  remedy: add the command to the file")
 	}
 	if s.singleCommand = len(command) > 0; s.singleCommand {
-		return s.finish(ctx, s.do(ctx, words, quoted(args)))
+		return s.finish(ctx, s.do(ctx, words, line))
 	}
 	if err := s.enter(ctx, path); err != nil {
 		return err
@@ -115,24 +111,6 @@ func (s *Shell) terminalInput() *os.File {
 		return in
 	}
 	return nil
-}
-
-// quoted joins words so that the shell's own language reads the same words. A word that holds
-// blanks and is no NAME=VALUE is a part of a statement, to be read as it is.
-func quoted(args []string) string {
-	out := make([]string, len(args))
-	for i, a := range args {
-		name, value, pair := strings.Cut(a, "=")
-		switch special := " \t\n\"'\\"; {
-		case pair && strings.ContainsAny(value, special) && !strings.ContainsAny(name, special):
-			out[i] = name + "=" + crm.Quote(value)
-		case strings.ContainsAny(a, special) && !strings.ContainsAny(a, " \t\n"):
-			out[i] = crm.Quote(a)
-		default:
-			out[i] = a
-		}
-	}
-	return strings.Join(out, " ")
 }
 
 // finish commits pending changes when the shell exits.
