@@ -51,7 +51,10 @@ func Run(ctx context.Context, env *face.Env, args []string) face.Code {
 	env.Name = filepath.Base(args[0])
 	tool := lookupTool(args[0])
 	if tool == nil {
-		env.Name, tool = face.Program, commandLine
+		if tool = commandLine; slices.Contains(shellNames(), env.Name) {
+			tool = shellTool(env.Name)
+		}
+		env.Name = face.Program
 	} else {
 		env.Force = slices.Contains(args, "--force") || slices.Contains(args, "-f")
 		env.DetectAgent()
@@ -61,13 +64,25 @@ func Run(ctx context.Context, env *face.Env, args []string) face.Code {
 
 // commandLine is the program under its own name.
 func commandLine(ctx context.Context, env *face.Env, args []string) face.Code {
+	return runCommand(ctx, env, args, face.Program)
+}
+
+// shellTool is the program under the name of a shell. Its errors start like the original's.
+func shellTool(name string) face.Tool {
+	prefix := map[string]string{"crm": "ERROR", "pcs": "Error"}[name]
+	return func(ctx context.Context, env *face.Env, args []string) face.Code {
+		return runCommand(ctx, env, append([]string{name}, args...), prefix)
+	}
+}
+
+func runCommand(ctx context.Context, env *face.Env, args []string, errorPrefix string) face.Code {
 	s := newSession(env)
 	root := newRoot(s)
 	installGuard(s, root)
 	root.SetArgs(args)
 	err := executeCheckingHelp(ctx, root)
 	if text := face.Describe(err); text != "" {
-		env.Errorf("%s: %s\n", face.Program, text)
+		env.Errorf("%s: %s\n", errorPrefix, text)
 	}
 	return face.CodeOf(err)
 }

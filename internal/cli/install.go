@@ -30,6 +30,9 @@ func installToolsCommand() *cobra.Command {
 			if err := os.MkdirAll(args[0], 0o755); err != nil {
 				return &face.Failure{Code: face.CantCreate, Err: err}
 			}
+			if _, err := toollink.Link(args[0], program, false, shellNames()); err != nil {
+				return err
+			}
 			return toollink.Install(args[0], program, force, slices.Concat(crmtools.Names(), compatibleToolNames(), crmtools.DaemonNames()))
 		},
 	}

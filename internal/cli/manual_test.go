@@ -40,7 +40,7 @@ func TestInstallTools(t *testing.T) {
 	if code := Run(t.Context(), env, []string{"mainstay", "install-tools", dir, "--program", "/x/mainstay"}); code != face.OK {
 		t.Fatalf("exit %d: %s", code, &out)
 	}
-	for _, name := range []string{"crm_mon", "pacemaker-fenced"} {
+	for _, name := range []string{"crm_mon", "pacemaker-fenced", "crm", "pcs"} {
 		if to, err := os.Readlink(filepath.Join(dir, name)); err != nil || to != "/x/mainstay" {
 			t.Errorf("%s is a link to %q: %v", name, to, err)
 		}

@@ -46,8 +46,11 @@ func compatibleToolNames() []string { return slices.Sorted(maps.Keys(compatibleT
 func toolNames() toollink.Names {
 	return toollink.Names{Pacemaker: append(crmtools.Names(), dlmtools.Stonith), Corosync: slices.Sorted(maps.Keys(corotools.Tools())),
 		Booth: slices.Sorted(maps.Keys(boothtools.Tools())), SBD: slices.Sorted(maps.Keys(sbdtools.Tools())),
-		AgentsOnly: []string{crmtools.Pacemakerd, "crm_simulate"}}
+		AgentsOnly: []string{crmtools.Pacemakerd, "crm_simulate"}, Shells: shellNames()}
 }
+
+// shellNames lists the subcommands that also run under their own names.
+func shellNames() []string { return []string{"crm", "pcs"} }
 
 // lookupTool returns the tool, or the resource agent, that a program is called as; nil if
 // it is neither.

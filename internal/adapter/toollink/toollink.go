@@ -16,6 +16,8 @@ import (
 // Names lists the compatible tools that this program provides, by the package that they replace.
 type Names struct {
 	Pacemaker, Corosync, Booth, SBD []string
+	// Shells work with Mainstay in the original too, so their names are taken only where they are free.
+	Shells []string
 	// AgentsOnly are further names for the directory that the daemon gives its agents.
 	AgentsOnly []string
 }

@@ -186,13 +186,14 @@ func (r *Room) plan(number int, lower []string, key string) (plan, error) {
 
 // installTools links the names of Pacemaker's tools to the program, also where the
 // machine has the real ones: a node runs one cluster manager. An installed Corosync
-// keeps its own.
+// keeps its own, and crmsh and pcs stay.
 func installTools(engine string) string {
 	keep := ""
 	if engine == engineCorosync {
 		keep = `rm -f "$dir"/corosync-* && `
 	}
 	return `dir=$(mktemp -d) && ` + programPath + ` install-tools --program ` + programPath + ` "$dir" && ` + keep +
+		`for shell in crm pcs; do [ ! -e /usr/sbin/$shell ] || rm -f "$dir/$shell"; done && ` +
 		`cp -P --remove-destination "$dir"/* /usr/sbin/ && rm -r "$dir"`
 }
 
