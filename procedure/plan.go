@@ -283,6 +283,7 @@ func (p *planner) planSwitches() {
 					last.Services = append(last.Services, id)
 				}
 			}
+			p.admit(p.record.describeDisruption(last))
 			p.record.Steps, from = append(p.record.Steps, last), n
 		}
 		if from != s.node {

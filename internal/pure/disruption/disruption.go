@@ -78,6 +78,7 @@ const (
 	Quorum       Cause = "quorum"
 	StaleReplica Cause = "stale replica"
 	Majority     Cause = "majority" // the quorum of a workload
+	ManualRejoin Cause = "manual rejoin"
 	Finding      Cause = "finding"
 )
 
@@ -116,6 +117,7 @@ func Admit(s Step, f Facts) []Obstacle {
 	a.checkQuorum()
 	a.checkReplicas()
 	a.checkMajorities()
+	a.checkRejoin()
 	a.checkFindings()
 	return a.obstacles
 }

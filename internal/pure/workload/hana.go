@@ -13,6 +13,7 @@ func hana() Workload {
 			{Providers: from("suse", "heartbeat"), Type: "SAPHana", Demotion: DemotionNone, check: checkHANA},
 			{Providers: from("suse", "heartbeat"), Type: "SAPHanaController", Demotion: DemotionNone, check: checkHANA},
 		},
+		RejoinParam:    "AUTOMATED_REGISTER",
 		Processes:      []string{"hdbnameserver", "hdbindexserver"},
 		Properties:     []string{"hana_*"},
 		NodeAttributes: []string{"hana_???_*", "lpa_???_*"},

@@ -8,6 +8,7 @@ func availabilityGroup() Workload {
 		Kind:         "sqlserver",
 		Agents:       []Agent{{Providers: from("mssql"), Type: "ag", Demotion: DemotionReal, Records: RecordsNever}},
 		Processes:    []string{"sqlservr"},
+		LeaseParam:   "primary_write_lease_duration",
 		MajorityFrom: 3,
 	}
 }

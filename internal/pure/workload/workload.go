@@ -34,6 +34,12 @@ type Workload struct {
 	// Rankings are the records that say which replica is current. The star stands for a primitive's ID.
 	Rankings []string
 
+	// RejoinParam names a parameter that must be true for a former primary to become a replica unattended.
+	RejoinParam string
+
+	// LeaseParam names the parameter with the duration of a write lease that only monitors renew.
+	LeaseParam string
+
 	// Queries ask for the replication status. They only read, and yield lines with a name and a value.
 	// The first that the server accepts counts.
 	Queries []string
@@ -166,6 +172,11 @@ func (w Workload) Units(params Params) []string {
 		return nil
 	}
 	return w.units(params)
+}
+
+// Rejoins reports whether the agent turns a former primary into a replica.
+func (w Workload) Rejoins(params Params) bool {
+	return w.RejoinParam == "" || isTrue(params[w.RejoinParam])
 }
 
 // IsRanking reports whether a property or node attribute says which replica of a primitive is current.
