@@ -12,6 +12,7 @@ import (
 	"mainstay/cib/option"
 	"mainstay/cib/resolve"
 	"mainstay/conf"
+	"mainstay/internal/pure/workload"
 	"mainstay/lockspace"
 )
 
@@ -40,6 +41,7 @@ func Blockers(c Cluster) []Finding {
 		all = configurationFindings(c.CIB)
 		for _, r := range resolve.AsWritten(c.CIB).Resources() {
 			all = append(all, resourceFindings(r)...)
+			all = append(all, leaseFindings(r)...)
 		}
 	}
 	all = append(all, dlmFindings(c)...)
@@ -104,6 +106,17 @@ func resourceFindings(r *resolve.Resource) []Finding {
 		return []Finding{{Subject: e.ID(), Text: restartTypeIgnored, Remedy: restartTypeRemedy}}
 	}
 	return nil
+}
+
+// leaseFindings warns of a server that depends on monitors, which maintenance mode suspends.
+func leaseFindings(r *resolve.Resource) []Finding {
+	w, _ := workload.Find(r.Elem().Get("provider") + ":" + r.Elem().Get("type"))
+	if w.LeaseParam == "" || r.Disabled() {
+		return nil
+	}
+	return []Finding{{Subject: r.ID,
+		Text:   "no monitor runs during the migration, so a primary that has a write lease may stop accepting writes",
+		Remedy: "lengthen the lease: raise the monitor's timeout, or " + w.LeaseParam + " if it is set"}}
 }
 
 func isUnsupportedClass(class string) bool { return class == "upstart" || class == "nagios" }

@@ -54,6 +54,7 @@ func TestBlockers(t *testing.T) {
 		{resources: dummy("a") + primitive("fs", "ocf:heartbeat:Filesystem", params, "fstype=xfs")},
 		{resources: `<clone id="c">` + primitive("dlm", "ocf:pacemaker:controld", "", "") + `</clone>` + gfs, want: "blocker DLM (dlm, fs)"},
 		{resources: gfs, keep: true},
+		{resources: primitive("ag", "ocf:mssql:ag", "", ""), want: "warning ag"},
 		{resources: primitive("dlm", "ocf:pacemaker:controld", meta, "target-role=Stopped") + gfs},
 		{resources: primitive("vg", "ocf:heartbeat:LVM-activate", params, "vg_access_mode=lvmlockd"), want: "blocker DLM (vg)"},
 		{resources: `<template id="t" class="upstart" type="job"/><primitive id="r" template="t"/>`, want: "blocker r"},

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mainstay/graph"
+	"mainstay/internal/pure/workload"
 	"mainstay/status"
 )
 
@@ -19,7 +20,7 @@ func Changes(plan *graph.Graph) []string {
 			changes = append(changes, "fence "+a.Node)
 		case a.Kind == graph.Pseudo || a.Rsc == nil || a.Rsc.Class == "stonith":
 		case slices.Contains([]string{"start", "stop", "promote", "demote", "migrate_to", "migrate_from", "reload", "reload-agent"}, a.Task):
-			changes = append(changes, fmt.Sprintf("%s %s on %s", a.Task, a.Rsc.ID, a.Node))
+			changes = append(changes, describeAction(a.Task, a.Rsc.ID, a.Node))
 		}
 	}
 	return changes
@@ -48,7 +49,48 @@ func Unsettled(c *status.Cluster, nodes []Node) string {
 // Differences compares where and in which role the resources ran before with what the new manager
 // has found.
 func Differences(before, after *status.Cluster) []string {
-	was, is := listInstances(before), listInstances(after)
+	return compareInstances(listInstances(before), listInstances(after))
+}
+
+// Objections combines the [Changes] that a new manager plans with the [Differences] from the state before,
+// which is nil if it was not saved.
+//
+// A primary may get its role back in place if the role is only a label of its agent: the probe of
+// SAPHanaController reports a running primary as unpromoted, and the promotion then does nothing.
+func Objections(changes []string, before, after *status.Cluster) []string {
+	var differences, harmless, objections []string
+	if before != nil {
+		was := listInstances(before)
+		before.Each(func(r *status.Resource) {
+			_, agent := workload.Find(r.Agent)
+			for _, p := range r.Places {
+				promotion := describeAction("promote", r.BaseID, p.Node)
+				i := slices.Index(was, describeInstance(r.BaseID, string(status.Promoted), p.Node))
+				if agent.Demotion == workload.DemotionNone && i >= 0 && slices.Contains(changes, promotion) {
+					was[i] = describeInstance(r.BaseID, string(status.Unpromoted), p.Node)
+					harmless = append(harmless, promotion)
+				}
+			}
+		})
+		differences = compareInstances(was, listInstances(after))
+	}
+	for _, change := range changes {
+		if !slices.Contains(harmless, change) {
+			objections = append(objections, "would "+change)
+		}
+	}
+	return append(objections, differences...)
+}
+
+func describeAction(task, resource, node string) string {
+	return fmt.Sprintf("%s %s on %s", task, resource, node)
+}
+
+func describeInstance(resource, role, node string) string {
+	return fmt.Sprintf("%s (%s) on %s", resource, strings.ToLower(role), node)
+}
+
+func compareInstances(was, is []string) []string {
 	var out []string
 	for _, instance := range was {
 		if !slices.Contains(is, instance) {
@@ -74,7 +116,7 @@ func listInstances(c *status.Cluster) []string {
 			if r.Failed && !r.FailIgnored {
 				role = "failed"
 			}
-			out = append(out, fmt.Sprintf("%s (%s) on %s", r.BaseID, strings.ToLower(role), p.Node))
+			out = append(out, describeInstance(r.BaseID, role, p.Node))
 		}
 	})
 	slices.Sort(out)

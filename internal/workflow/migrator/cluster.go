@@ -189,14 +189,12 @@ func (a *Agent) findObjections(ctx context.Context, j *cutover.Journal) (*cib.El
 	if err != nil || !a.isInMaintenance(root) {
 		return root, nil, err
 	}
-	objections, err := predictChanges(ctx, m, root)
-	for i := range objections {
-		objections[i] = "would " + objections[i]
-	}
+	changes, err := predictChanges(ctx, m, root)
+	var before *status.Cluster
 	if j.Snapshot != nil {
-		objections = append(objections, cutover.Differences(a.readStatus(j.Snapshot), a.readStatus(root))...)
+		before = a.readStatus(j.Snapshot)
 	}
-	return root, objections, err
+	return root, cutover.Objections(changes, before, a.readStatus(root)), err
 }
 
 // predictChanges lists what a manager would do with a CIB outside of maintenance mode.
