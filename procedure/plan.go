@@ -269,7 +269,7 @@ func (p *planner) planSwitches() {
 			}
 			bans, f := p.planSwitch(s, n, p.Now.Add(time.Hour))
 			moved := slices.Sorted(maps.Keys(f.moved))
-			if bans == nil ||
+			if bans == nil || p.leavesPrimary(s, f.moved) ||
 				p.isUnfitTarget(ops.ProcedureStep{Kind: ops.StepSwitch, From: s.node, Node: n, Services: moved}) {
 				continue
 			}

@@ -230,8 +230,12 @@ func (r *Record) write(root *cib.Elem, bans []cib.Edit) []cib.Edit {
 // a resource's own setting.
 func holdEdits(root *cib.Elem) []cib.Edit {
 	id := recordID + "-hold"
-	set := element("meta_attributes", "id", id, "score", "INFINITY").Append(
-		element("nvpair", "id", id+"-stickiness", "name", "resource-stickiness", "value", "INFINITY"))
+	precedence, stickiness := "INFINITY", "INFINITY"
+	if reliesOnAffinity(root) { // only breaks ties, and yields to the operator's default
+		precedence, stickiness = "-INFINITY", "1"
+	}
+	set := element("meta_attributes", "id", id, "score", precedence).Append(
+		element("nvpair", "id", id+"-stickiness", "name", "resource-stickiness", "value", stickiness))
 	if root.Path("configuration", "rsc_defaults") == nil {
 		return []cib.Edit{{Op: cib.OpCreate, XPath: "/cib/configuration", Elem: element("rsc_defaults").Append(set)}}
 	}
