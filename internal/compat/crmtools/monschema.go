@@ -2,12 +2,12 @@ package crmtools
 
 import (
 	"cmp"
-	"os"
 	"path/filepath"
 	"regexp"
 
 	"mainstay/cib"
 	"mainstay/internal/face"
+	"mainstay/internal/text/bounded"
 )
 
 // statusSchemaMinor is the version 2.x of crm_mon's schema that package view writes.
@@ -17,7 +17,7 @@ const statusSchemaMinor = 25
 // pcs validates against it. Without a readable schema, nothing can validate, and text stays as it is.
 func fitInstalledSchema(env *face.Env, text string) string {
 	dir := filepath.Join(cmp.Or(env.Getenv("PCMK_schema_directory"), schemaDir), "api")
-	index, _ := os.ReadFile(filepath.Join(dir, "api-result.rng"))
+	index, _ := bounded.ReadFile(filepath.Join(dir, "api-result.rng"))
 	match := regexp.MustCompile(`crm_mon-2\.(\d+)\.rng`).FindStringSubmatch(string(index))
 	if match == nil || atoi(match[1]) >= statusSchemaMinor {
 		return text
@@ -49,7 +49,7 @@ type patternUse struct {
 
 func (v *vocabulary) addFile(name, element string) {
 	if v.files[name] == nil {
-		text, err := os.ReadFile(filepath.Join(v.dir, name))
+		text, err := bounded.ReadFile(filepath.Join(v.dir, name))
 		if err == nil {
 			v.files[name], err = cib.Parse(text)
 		}
