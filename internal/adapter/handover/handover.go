@@ -14,6 +14,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"syscall"
 
 	"mainstay/internal/api/failure"
 	"mainstay/internal/host/hostfs"
@@ -35,7 +36,7 @@ type Host struct {
 	Root    string // prefix of all paths; "" except in tests
 	Program string // path of the mainstay program
 	Remote  bool   // the host is a remote node
-	// InPackageScript is set if dpkg runs this process, which then cannot install or remove packages.
+	// InPackageScript is set if dpkg or rpm runs this process, which then cannot install or remove packages.
 	InPackageScript bool
 	// Run executes a command and returns its standard output.
 	Run func(ctx context.Context, argv ...string) (string, error)
@@ -47,7 +48,8 @@ func Local() (*Host, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot determine the path of this program: %w", err)
 	}
-	return &Host{Program: program, Run: RunCommand, InPackageScript: os.Getenv("DPKG_MAINTSCRIPT_PACKAGE") != ""}, nil
+	inScript := os.Getenv("DPKG_MAINTSCRIPT_PACKAGE") != "" || os.Getenv("MAINSTAY_PACKAGE_SCRIPT") != ""
+	return &Host{Program: program, Run: RunCommand, InPackageScript: inScript}, nil
 }
 
 // RunCommand executes a command in the C locale and returns its standard output. An error
@@ -66,7 +68,7 @@ func RunCommand(ctx context.Context, argv ...string) (string, error) {
 // Options say what ToMainstay switches.
 type Options struct {
 	KeepCorosync bool           // Mainstay runs on top of the installed Corosync
-	Tools        []string       // names of the tools to switch; the Debian package always switches all
+	Tools        []string       // names of the tools to switch; the packages always switch all
 	Remote       RemoteSettings // of a remote node
 	Uses         []removal.Use  // the agents in use, if they are known
 }
@@ -79,8 +81,10 @@ type record struct {
 	Replaced map[string]bool `json:"replaced"`
 	// Diverted has the target of each path that was diverted from the old packages.
 	Diverted map[string]string `json:"diverted,omitempty"`
-	// Kept lists the packages that apt must not remove automatically.
+	// Kept lists the packages that must not be removed automatically.
 	Kept []string `json:"kept,omitempty"`
+	// Triggers is set if the host has been given the stand-in RPM.
+	Triggers bool `json:"triggers,omitempty"`
 	// Adopted lists the files that were moved or copied to Mainstay's own directory.
 	Adopted []Adoption `json:"adopted,omitempty"`
 	// Complete is set when the enablement has been transferred to Mainstay.
@@ -171,15 +175,16 @@ func (h *Host) ToPacemaker(ctx context.Context, enable bool) error {
 		return failure.Newf(failure.Failed, "the Mainstay daemon is running on this node").
 			WithRemedy("stop it with \"systemctl stop %s\"; in maintenance mode, the resources keep running", strings.TrimSuffix(h.MainstayUnit().Name, ".service"))
 	}
+	if err := h.releaseUnits(ctx); err != nil { // rpm was killed between two triggers
+		return err
+	}
 	if r == nil {
 		if err := h.restoreUnrecorded(ctx, enable); err != nil {
 			return err
 		}
 	}
-	if h.findUnit(h.MainstayUnit().Name) != "" {
-		if _, err := h.Run(ctx, "systemctl", "disable", h.MainstayUnit().Name); err != nil {
-			return err
-		}
+	if err := h.disableMainstay(ctx); err != nil {
+		return err
 	}
 	if r == nil {
 		return nil
@@ -303,6 +308,8 @@ func (h *Host) writeLink(r *record, path, target string) error {
 func (h *Host) restoreFile(r *record, path string) error {
 	existed, known := r.Replaced[path]
 	switch {
+	case h.isReinstalled(r, path):
+		return removeFile(h.Root + path + asideSuffix)
 	case known && !existed:
 		return removeFile(h.Root + path)
 	case known && h.exists(path+asideSuffix):
@@ -317,7 +324,11 @@ func (h *Host) exists(path string) bool {
 	return err == nil
 }
 
+// removeFile succeeds if there is no such file, even on a read-only file system.
 func removeFile(path string) error {
+	if _, err := os.Lstat(path); errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
+		return nil
+	}
 	if err := os.Remove(path); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}

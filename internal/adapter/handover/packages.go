@@ -28,7 +28,38 @@ func (h *Host) HasDpkg() bool {
 
 func (h *Host) database() dpkg.Database { return dpkg.Database{Run: h.Run} }
 
-// PlanRemoval decides about the old packages on a host that has dpkg. It changes nothing.
+// packageDatabase is what dpkg and rpm have in common.
+type packageDatabase interface {
+	List(ctx context.Context, patterns []string) (map[string]removal.Package, error)
+	RemoveStandIn(ctx context.Context) error
+}
+
+func (h *Host) packages() packageDatabase {
+	if h.hasRPM() {
+		return h.rpmDatabase()
+	}
+	return h.database()
+}
+
+// AptRemoval is the RemovalCommand of Debian and Ubuntu.
+const AptRemoval = "apt-get purge --autoremove"
+
+// RemovalCommand returns the command that removes packages, or "" on a host without dpkg and rpm.
+func (h *Host) RemovalCommand() string {
+	switch {
+	case h.HasDpkg():
+		return AptRemoval
+	case !h.hasRPM():
+		return ""
+	case h.exists("/usr/bin/zypper"):
+		return "zypper remove"
+	case h.exists("/usr/bin/dnf"):
+		return "dnf remove"
+	}
+	return "rpm --erase"
+}
+
+// PlanRemoval decides about the old packages on a host that has dpkg or rpm. It changes nothing.
 func (h *Host) PlanRemoval(ctx context.Context, keepCorosync bool, uses []removal.Use) (removal.Plan, error) {
 	host, err := h.describePackages(ctx, keepCorosync, uses)
 	return removal.Decide(host), err
@@ -41,7 +72,7 @@ func (h *Host) describePackages(ctx context.Context, keepCorosync bool, uses []r
 			patterns = append(patterns, u.Path)
 		}
 	}
-	packages, err := h.database().List(ctx, patterns)
+	packages, err := h.packages().List(ctx, patterns)
 	if err != nil {
 		return removal.Host{}, fmt.Errorf("list the installed packages: %w", err)
 	}
@@ -68,7 +99,7 @@ func (h *Host) Protect(ctx context.Context, o Options) error {
 }
 
 func (h *Host) protect(ctx context.Context, r *record, o Options) error {
-	if !h.HasDpkg() {
+	if !h.HasDpkg() && !h.hasRPM() {
 		return nil
 	}
 	if err := h.divertSettings(ctx, r); err != nil {
@@ -76,6 +107,9 @@ func (h *Host) protect(ctx context.Context, r *record, o Options) error {
 	}
 	if err := h.divertDLMAgent(ctx, r); err != nil {
 		return fmt.Errorf("protect %s from a removal of the old packages: %w", dlmAgent, err)
+	}
+	if h.hasRPM() {
+		return h.protectFromRPM(ctx, r, o)
 	}
 	if len(o.Tools) == 0 { // a new cluster owes nothing to the old packages
 		return nil
@@ -109,6 +143,9 @@ func (h *Host) divertSettings(ctx context.Context, r *record) error {
 func (h *Host) divertConffiles(ctx context.Context, r *record, paths []string) error {
 	if len(paths) == 0 {
 		return nil
+	}
+	if h.hasRPM() {
+		return h.hideFromRPM(ctx, r, paths)
 	}
 	targets := map[string]string{}
 	for _, path := range paths {
@@ -170,9 +207,7 @@ func (h *Host) keepPackages(ctx context.Context, r *record, host removal.Host) e
 	if len(plan.Removable)+len(plan.Depends)+len(r.Kept) == 0 && !installed {
 		return nil // the host has none of the old packages
 	}
-	// Once the old packages are gone, nothing else tells which packages they brought.
-	r.Kept = slices.Compact(slices.Sorted(slices.Values(append(r.Kept, plan.Keep...))))
-	if err := h.saveRecord(r); err != nil {
+	if err := h.recordKept(r, plan.Keep); err != nil {
 		return err
 	}
 	if err := h.writeFile(r, aptFile, formatAptFile(r.Kept), 0o644); err != nil {
@@ -182,6 +217,12 @@ func (h *Host) keepPackages(ctx context.Context, r *record, host removal.Host) e
 		return nil
 	}
 	return h.database().InstallStandIn(ctx, plan.Provides, plan.Depends)
+}
+
+// recordKept only adds: once the old packages are gone, nothing else tells which packages they brought.
+func (h *Host) recordKept(r *record, names []string) error {
+	r.Kept = slices.Compact(slices.Sorted(slices.Values(append(r.Kept, names...))))
+	return h.saveRecord(r)
 }
 
 func formatAptFile(kept []string) string {
@@ -198,6 +239,9 @@ func formatAptFile(kept []string) string {
 
 // unprotect undoes protect, except for the files in the record.
 func (h *Host) unprotect(ctx context.Context, r *record) error {
+	if r.Triggers {
+		return h.removeStandIn(ctx)
+	}
 	if !h.HasDpkg() {
 		return nil
 	}
@@ -216,10 +260,17 @@ func (h *Host) unprotect(ctx context.Context, r *record) error {
 	if err := os.RemoveAll(h.Root + packagedDir); err != nil {
 		return err
 	}
-	if _, kept := r.Replaced[aptFile]; !kept || h.InPackageScript {
+	if _, kept := r.Replaced[aptFile]; !kept {
 		return nil
 	}
-	packages, err := h.database().List(ctx, nil)
+	return h.removeStandIn(ctx)
+}
+
+func (h *Host) removeStandIn(ctx context.Context) error {
+	if h.InPackageScript {
+		return nil
+	}
+	packages, err := h.packages().List(ctx, nil)
 	standIn, installed := packages[removal.StandIn]
 	if err != nil || !installed {
 		return err
@@ -229,5 +280,5 @@ func (h *Host) unprotect(ctx context.Context, r *record) error {
 			return nil
 		}
 	}
-	return h.database().RemoveStandIn(ctx)
+	return h.packages().RemoveStandIn(ctx)
 }

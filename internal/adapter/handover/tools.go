@@ -3,9 +3,7 @@ package handover
 import (
 	"context"
 	"fmt"
-	"os"
 	"path/filepath"
-	"strings"
 
 	"mainstay/internal/api/failure"
 )
@@ -32,13 +30,8 @@ func (h *Host) switchTools(ctx context.Context, r *record, o Options) error {
 		_, err := h.Run(ctx, toolsScript, "take", corosyncTools)
 		return err
 	}
-	for _, name := range o.Tools {
-		path := "/usr/sbin/" + name
-		target, _ := os.Readlink(h.Root + path) // most are not links
-		if filepath.Base(target) == filepath.Base(h.Program) || o.KeepCorosync && strings.HasPrefix(name, "corosync-") {
-			continue
-		}
-		if err := h.writeLink(r, path, h.Program); err != nil {
+	for _, path := range h.listToolPaths(o) {
+		if err := h.linkTool(r, path); err != nil {
 			return fmt.Errorf("replace %s: %w", path, err)
 		}
 	}

@@ -2,6 +2,7 @@ package handover
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -95,7 +96,7 @@ func (h *Host) replaceUnits(ctx context.Context, r *record, keepCorosync bool) e
 	if err := h.writeLink(r, localDir+"/"+h.PacemakerUnit(), h.findUnit(h.MainstayUnit().Name)); err != nil {
 		return err
 	}
-	return h.reloadSystemd(ctx)
+	return errors.Join(h.restoreLabels(ctx, r), h.reloadSystemd(ctx))
 }
 
 // installNodeUnit writes mainstay.service if no package provides it.
@@ -247,7 +248,7 @@ func (h *Host) restoreUnits(ctx context.Context, r *record, enable bool) error {
 			return err
 		}
 	}
-	return h.reloadSystemd(ctx)
+	return errors.Join(h.restoreLabels(ctx, r), h.reloadSystemd(ctx))
 }
 
 // stopPlaceholders stops the placeholders, which systemd would otherwise take for running originals.
@@ -265,13 +266,40 @@ func (h *Host) stopPlaceholders(ctx context.Context) error {
 		return err
 	}
 	_, err := h.Run(ctx, stop...)
-	return err
+	if err == nil {
+		return nil
+	}
+	// The stop also fails for a unit that systemd could not load.
+	for _, unit := range stop[3:] {
+		if running, unknown := h.isRunning(ctx, unit); running || unknown != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// disableMainstay removes the links itself if systemctl fails, as it does for an unreadable drop-in.
+func (h *Host) disableMainstay(ctx context.Context) error {
+	unit := h.MainstayUnit().Name
+	if h.findUnit(unit) == "" {
+		return nil
+	}
+	if _, refusal := h.Run(ctx, "systemctl", "disable", unit); refusal != nil {
+		for link := range h.findLinks([]string{unit}) {
+			if err := removeFile(h.Root + link); err != nil {
+				return errors.Join(refusal, err)
+			}
+		}
+	}
+	return nil
 }
 
 // findEnablement returns the links that enable the original units, with their targets.
-func (h *Host) findEnablement() map[string]string {
+func (h *Host) findEnablement() map[string]string { return h.findLinks(h.replacedUnits(false)) }
+
+func (h *Host) findLinks(units []string) map[string]string {
 	links := map[string]string{}
-	for _, unit := range h.replacedUnits(false) {
+	for _, unit := range units {
 		for _, link := range append(h.glob(adminDir+"/*.wants/"+unit), h.glob(adminDir+"/*.requires/"+unit)...) {
 			if target, err := os.Readlink(h.Root + link); err == nil {
 				links[link] = target
@@ -317,10 +345,14 @@ func (h *Host) reloadSystemd(ctx context.Context) error {
 
 // IsMainstayRunning reports whether mainstay.service is running, starting or stopping.
 func (h *Host) IsMainstayRunning(ctx context.Context) (bool, error) {
+	return h.isRunning(ctx, h.MainstayUnit().Name)
+}
+
+func (h *Host) isRunning(ctx context.Context, unit string) (bool, error) {
 	if !h.hasSystemd() {
 		return false, nil
 	}
-	out, err := h.Run(ctx, "systemctl", "show", "--property=ActiveState", "--value", h.MainstayUnit().Name)
+	out, err := h.Run(ctx, "systemctl", "show", "--property=ActiveState", "--value", unit)
 	if err != nil {
 		return false, err
 	}

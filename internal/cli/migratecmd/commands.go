@@ -15,6 +15,6 @@ func Commands(s *session.Session) []*cobra.Command {
 	a := &app{Base: command.Base{Session: s}}
 	return []*cobra.Command{command.Family(command.GroupSetup, "migrate", "Migrate a Pacemaker cluster to Mainstay, or roll it back",
 		a.checkCommand(), a.runCommand(), a.finishCommand(), a.rollbackCommand(), a.switchCommand(),
-		a.stepCommand(), a.finishStepCommand(), a.protectCommand(),
+		a.stepCommand(), a.finishStepCommand(), a.protectCommand(), a.triggerCommand(),
 	)}
 }

@@ -2,6 +2,7 @@ package migratecmd
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -146,11 +147,12 @@ func formatChanges(r finisher.Report) string {
 func formatPackages(r finisher.Report) string {
 	p := r.Packages
 	if p == nil {
-		return "  This host has no dpkg, so its packages were not examined. See \"Remove the old packages\" in migrate.md.\n"
+		return "  The packages of this host were not examined. See \"Remove the old packages\" in migrate.md.\n"
 	}
 	text := "  None of the old packages is left to remove.\n"
 	if len(p.Removable) > 0 {
-		text = "  These can go:\n    apt-get purge --autoremove " + strings.Join(p.Removable, " ") + "\n"
+		command := cmp.Or(r.RemovalCommand, handover.AptRemoval)
+		text = "  These can go:\n    " + command + " " + strings.Join(p.Removable, " ") + "\n"
 	}
 	if len(p.Needed) > 0 {
 		text += "  These must stay:\n"
@@ -179,7 +181,7 @@ func (a *app) finishStepCommand() *cobra.Command {
 	}
 }
 
-// protectCommand is called by the Debian package after an upgrade.
+// protectCommand is called by the packages after an upgrade.
 func (a *app) protectCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "protect", Short: "Protect a switched node from a removal of the old packages", Hidden: true, Args: cobra.NoArgs,
@@ -196,6 +198,21 @@ func (a *app) protectCommand() *cobra.Command {
 				return err
 			}
 			return host.Protect(c.Context(), handover.Options{KeepCorosync: keep, Tools: a.listTools()})
+		},
+	}
+}
+
+// triggerCommand is called by the triggers of the RPM that a switch installs.
+func (a *app) triggerCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "trigger STEP", Short: "Protect a switched node while rpm changes an old package", Hidden: true,
+		Args: cobra.ExactArgs(1),
+		RunE: func(c *cobra.Command, args []string) error {
+			host, err := handover.Local()
+			if err != nil {
+				return err
+			}
+			return host.RunTrigger(c.Context(), args[0], a.listTools())
 		},
 	}
 }

@@ -60,7 +60,7 @@ func (a *Agent) finish(ctx context.Context, r Request) (Report, error) {
 	if state != handover.Switched {
 		report.Changes = append([]string{"switch the systemd units and tools to Mainstay"}, report.Changes...)
 	}
-	if a.Host.HasDpkg() {
+	if report.RemovalCommand = a.Host.RemovalCommand(); report.RemovalCommand != "" {
 		plan, err := a.Host.PlanRemoval(ctx, o.KeepCorosync, o.Uses)
 		if err != nil {
 			return Report{}, err

@@ -33,8 +33,10 @@ type Report struct {
 	Error    string   `json:"error,omitempty"`
 	Changes  []string `json:"changes,omitempty"`
 	Warnings []string `json:"warnings,omitempty"`
-	// Packages is nil on a host without dpkg.
+	// Packages is nil on a host without dpkg and rpm.
 	Packages *removal.Plan `json:"packages,omitempty"`
+	// RemovalCommand removes packages. Release 0.1.0 knows only apt, and omits it.
+	RemovalCommand string `json:"removal_command,omitempty"`
 }
 
 // Target is a node to finish.
