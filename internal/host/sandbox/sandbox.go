@@ -138,6 +138,7 @@ func shadow(dir string, omitted []string) error {
 	if err := unix.Mount("tmpfs", dir, "tmpfs", 0, fmt.Sprintf("size=16m,mode=%o,uid=%d,gid=%d", st.Mode&0o7777, st.Uid, st.Gid)); err != nil {
 		return err
 	}
+	copyLabel(fmt.Sprintf("/proc/thread-self/fd/%d/.", original.Fd()), dir)
 	for _, entry := range entries {
 		if slices.Contains(omitted, entry.Name()) {
 			continue
@@ -150,6 +151,16 @@ func shadow(dir string, omitted []string) error {
 	return nil
 }
 
+// copyLabel gives a replacement the SELinux label of its original, without which a confined server
+// could not use it. Most hosts have no labels, so errors are ignored.
+func copyLabel(from, to string) {
+	const attribute = "security.selinux"
+	label := make([]byte, 1024)
+	if n, err := unix.Lgetxattr(from, attribute, label); err == nil {
+		_ = unix.Lsetxattr(to, attribute, label[:n], 0)
+	}
+}
+
 func mirror(from, to string, kind os.FileMode) (err error) {
 	switch kind {
 	case os.ModeSymlink:
@@ -157,6 +168,7 @@ func mirror(from, to string, kind os.FileMode) (err error) {
 		if err != nil {
 			return err
 		}
+		defer copyLabel(from, to)
 		return os.Symlink(target, to)
 	case os.ModeDir:
 		err = os.Mkdir(to, 0)
