@@ -69,6 +69,7 @@ var flagRules = []flagRule{
 	{command: "join", flag: "--no-start", excludes: "--foreground --wait --timeout"},
 	{command: "join", flag: "--foreground", excludes: "--wait --timeout"},
 	{command: "openstack apply", flag: "--root", excludes: "--wait --timeout"},
+	{command: "plan", flag: "--yes", needs: "--apply"},
 	{command: "plan", flag: "--wait", needs: "--apply"},
 	{command: "plan", flag: "--timeout", needs: "--apply"},
 	{command: "playground", flag: "--full", needs: "--scenario"},

@@ -31,3 +31,14 @@ func TestConfirmStoppedChecksTheStatus(t *testing.T) {
 		expectLine(t, env, "resource confirm-stopped pg --node node2 --yes", want)
 	}
 }
+
+// A prompt that nobody answers advises --yes.
+func TestPlanAcceptsYes(t *testing.T) {
+	_, env, _ := serve(t)
+	env.Stdin = strings.NewReader("")
+	const change = " -- crm configure property maintenance-mode=true"
+	expectLine(t, env, "plan --apply"+change, face.Unsafe)
+	expectLine(t, env, "plan --yes"+change, face.Usage)
+	expectLine(t, env, "plan --apply --yes"+change, face.OK)
+	expectLine(t, env, "plan --apply"+change, face.OK) // nothing is left to confirm
+}

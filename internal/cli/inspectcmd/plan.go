@@ -19,7 +19,7 @@ import (
 // planCommand tells what a command would do.
 func (a *app) planCommand() *cobra.Command {
 	var q ops.MakePlan
-	apply := false
+	var apply, yes bool
 	c := &cobra.Command{
 		Use: "plan [--apply] -- COMMAND...", Short: "Preview the actions and downtime that a command would cause", GroupID: command.GroupTest,
 		Long: "Run a mainstay, crm or pcs command against a copy of the cluster state. Show\n" +
@@ -33,11 +33,12 @@ func (a *app) planCommand() *cobra.Command {
 			if len(args) > 0 && !slices.Contains([]string{face.Program, "crm", "pcs"}, args[0]) {
 				q.Command = append([]string{face.Program}, args...)
 			}
-			return a.plan(c.Context(), q, apply)
+			return a.plan(c.Context(), q, apply, yes)
 		},
 	}
 	f := c.Flags()
 	f.BoolVar(&apply, "apply", false, "ask for confirmation, then apply the plan")
+	f.BoolVarP(&yes, "yes", "y", false, "with --apply, do not ask for confirmation")
 	f.StringSliceVar(&q.Suppose.Down, "down", nil, "assume that these nodes have failed")
 	f.StringSliceVar(&q.Suppose.Up, "up", nil, "assume that these nodes are online")
 	f.StringSliceVar(&q.Suppose.Standby, "standby", nil, "assume that these nodes are in standby")
@@ -45,7 +46,7 @@ func (a *app) planCommand() *cobra.Command {
 	return c
 }
 
-func (a *app) plan(ctx context.Context, q ops.MakePlan, apply bool) error {
+func (a *app) plan(ctx context.Context, q ops.MakePlan, apply, yes bool) error {
 	m := plan.Maker{Run: a.Program.Run, Version: a.Version, Now: a.Now}
 	now, err := a.snapshot(ctx)
 	if err != nil {
@@ -65,8 +66,10 @@ func (a *app) plan(ctx context.Context, q ops.MakePlan, apply bool) error {
 	if shown.Refused != "" {
 		return face.Failf(face.NoQuorum, "cannot apply the plan: %s", shown.Refused)
 	}
-	if err := a.Confirm("Apply this plan?"); err != nil {
-		return err
+	if !yes {
+		if err := a.Confirm("Apply this plan?"); err != nil {
+			return err
+		}
 	}
 	if now, err = a.snapshot(ctx); err != nil {
 		return err
