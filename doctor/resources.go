@@ -19,14 +19,13 @@ func (d *diagnosis) checkBans() {
 	for _, c := range intent.Temporary(d.state.CIB) {
 		if rsc, node := c.Get("rsc"), c.Get("node"); strings.HasPrefix(c.ID(), "cli-ban-") && node != "" { // one that expires has a rule instead
 			d.report(ForgottenBan, rsc+":"+node, fmt.Sprintf("%s is banned from %s with no end date (%s)", rsc, node, c.ID()),
-				rsc+" cannot fail over to "+node+".", fmt.Sprintf(`Run "mainstay resource clear %s".`, rsc))
+				rsc+" cannot fail over to "+node+".", formatBanRemedy(c))
 		}
 	}
 	for c := range d.state.CIB.Path("configuration", "constraints").Named("rsc_location") {
 		if rsc, node := c.Get("rsc"), c.Get("node"); strings.HasPrefix(c.ID(), ownership.RestoreBanPrefix) {
 			d.report(ForgottenBan, rsc+":"+node, fmt.Sprintf("a restore has banned %s from %s (%s)", rsc, node, c.ID()),
-				rsc+" cannot fail over to "+node+".",
-				fmt.Sprintf(`When that replica has caught up, run "mainstay resource clear %s %s".`, rsc, node))
+				rsc+" cannot fail over to "+node+".", formatBanRemedy(c))
 		}
 	}
 	for _, f := range d.cluster.FailCounts {
@@ -36,6 +35,16 @@ func (d *diagnosis) checkBans() {
 				rsc+" cannot fail over to "+f.Node+".", fmt.Sprintf(`Fix the cause, then run "mainstay resource cleanup %s --node %s".`, rsc, f.Node))
 		}
 	}
+}
+
+// formatBanRemedy names the node, because the resource's other bans may keep a stale replica from
+// being promoted. Procedures and restores leave such bans.
+func formatBanRemedy(ban *cib.Elem) string {
+	command := "mainstay resource clear " + ban.Get("rsc") + " " + ban.Get("node")
+	if option.ParseRole(ban.Get("role")) == option.Promoted || strings.HasPrefix(ban.ID(), ownership.RestoreBanPrefix) {
+		return fmt.Sprintf("When that replica has caught up, run %q.", command)
+	}
+	return fmt.Sprintf("Run %q.", command)
 }
 
 func (d *diagnosis) checkOperations() {

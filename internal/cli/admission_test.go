@@ -32,6 +32,8 @@ func TestCommandsAskForAdmission(t *testing.T) {
 	pair = after(pair.With("have-quorum", "1").With("dc-uuid", "1"), forecast.NodeReturn("n1"), forecast.NodeReturn("n2"))
 	drained, _, _ := crm.Load("node 2: n2 attributes master-db=10 standby=on", pair, crm.Update)
 	lost := after(after(drained), forecast.NodeOff("n1"))
+	barred, _, _ := crm.Load("location cli-ban-dbs-on-n2 dbs role=Promoted -inf: n2", pair, crm.Update)
+	barred = after(barred, forecast.NodeOff("n1"))
 	patch := procedure.Record{Procedure: ops.Procedure{Kind: ops.ProcedurePatch, Steps: []ops.ProcedureStep{{Node: "n2"}}}}
 	patch.Cursor.Drained = true
 	patching := after(drained, forecast.Edits(patch.Begin(drained, now)))
@@ -50,6 +52,7 @@ func TestCommandsAskForAdmission(t *testing.T) {
 		{lost, "node online n2 --yes", missed, face.Unsafe},
 		{lost, "node online n2 --yes --force", missed, face.OK},
 		{lost, "explain dbs n2", missed, face.OK},
+		{barred, "explain dbs", `has caught up, run "mainstay resource clear dbs"`, face.OK},
 		{patching, "explain dbs n2", "standby because rolling maintenance is in progress", face.OK},
 		{patching, "node standby n2", "this standby will not be kept", face.OK},
 		{patching, "node standby n1", "rolling maintenance is in progress", face.Unsafe},

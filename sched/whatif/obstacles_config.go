@@ -45,6 +45,10 @@ func (q *question) locations(of relation) []Obstacle {
 		case strings.HasPrefix(c.ID(), "cli-ban-"):
 			o.Text = fmt.Sprintf("a constraint left by \"resource ban\" or \"resource move\" keeps %s off %s [%s]", strings.TrimSuffix(what, id)+cmp.Or(c.Get("rsc"), id), list(nodes), c.ID())
 			q.clearing(&o, c, nodes[0])
+			if what != id { // procedures leave such a ban on a replica that has missed writes
+				o.First = fmt.Sprintf(`when that replica has caught up, run %q`, o.Command)
+				o.Command, o.Harm, o.fallbacks = "", Outside, nil
+			}
 		case strings.HasPrefix(c.ID(), drbd.BanPrefix): // deleting it would promote old data
 			o.Text = fmt.Sprintf("DRBD bans %s on %s, which missed writes while replication was interrupted [%s]", what, list(nodes), c.ID())
 			o.First, o.Command, o.Harm = "bring the node with the newest data back online and let DRBD reconnect; the DRBD handler removes the ban after resynchronization", "", Outside
