@@ -144,8 +144,8 @@ func openOrdeal(t *testing.T, setup chaos.Setup, deb string) *ordeal {
 	g.reports = filepath.Join(os.TempDir(), "mainstay-e2e-logs", t.Name(), filepath.Base(g.Dir()))
 	runOnHost(t, "cp", deb, g.Dir()+"/san/mainstay.deb")
 	g.mainstay(t, "cluster", "tolerance", chaos.StallTolerance.String())
+	g.installPackage(t)
 	for _, n := range g.Nodes() {
-		g.sh(t, n, "DEBIAN_FRONTEND=noninteractive dpkg --force-unsafe-io --no-triggers -i /srv/san/mainstay.deb")
 		prepareStack(t, g.rig, n)
 	}
 	if *ordealPackage == "" {
@@ -156,6 +156,20 @@ func openOrdeal(t *testing.T, setup chaos.Setup, deb string) *ordeal {
 	}
 	g.startWorkload(t)
 	return g
+}
+
+func (g *ordeal) installPackage(t *testing.T) {
+	install := chaos.Step{Tags: chaos.Tags{"limit=5m"},
+		Command: "setsid --wait dpkg --force-unsafe-io --no-triggers -i /srv/san/mainstay.deb"}
+	results := make(chan error, len(g.Nodes()))
+	for _, n := range g.Nodes() {
+		go func() { results <- checkExit(g.runStep(install, n)) }()
+	}
+	for range g.Nodes() {
+		if err := <-results; err != nil {
+			t.Fatal(err)
+		}
+	}
 }
 
 func (g *ordeal) listMembers() []string { return g.Nodes()[:g.setup.Cluster.Members] }

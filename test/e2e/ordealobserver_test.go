@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"fmt"
 	"maps"
 	"os"
 	"slices"
@@ -113,6 +114,11 @@ func (o *ordealObserver) readNode(root string) chaos.Instances {
 	}
 	if w.Mount != "" && strings.Contains(readIfPresent(root+"proc/"+processes["systemd"]+"/mounts"), " /srv/data ") {
 		active[w.Mount] = "mounted"
+	}
+	// Agents run the server's program for other purposes too, but those processes do not listen.
+	listener := fmt.Sprintf(":%04X 00000000:0000 0A", o.g.recipe.port)
+	if w.Mount == "" && active[w.Server] != "" && !strings.Contains(readIfPresent(root+"proc/1/net/tcp"), listener) {
+		delete(active, w.Server)
 	}
 	maps.DeleteFunc(active, func(_, identity string) bool { return identity == "" })
 	return active

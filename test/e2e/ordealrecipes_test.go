@@ -14,6 +14,7 @@ type ordealRecipe struct {
 	site
 	dialect
 	address, process string
+	port             int
 
 	create  string // on the first primary: create the client's table
 	follows string // on a replica: succeeds if it could take over
@@ -42,7 +43,7 @@ func newPostgresRecipe(name string) ordealRecipe {
 		unlock   = "rm -f /var/lib/postgresql/tmp/PGSQL.lock"
 		settings = "/etc/postgresql/15/main/conf.d/replication.conf"
 	)
-	r := ordealRecipe{site: paf, address: pafAddress, process: "postgres",
+	r := ordealRecipe{site: paf, address: pafAddress, process: "postgres", port: 5432,
 		dialect: newSQLDialect(pafBin+"/psql", "-qXAt", "-v", "ON_ERROR_STOP=1",
 			"user=postgres sslmode=disable host="+pafAddress),
 		create:  sql + "'create table line (id int primary key)'",
@@ -73,7 +74,7 @@ func newPostgresRecipe(name string) ordealRecipe {
 
 func newMySQLRecipe(s site) ordealRecipe {
 	const address = "10.107.2.242"
-	return ordealRecipe{site: s, address: address, process: "mariadbd",
+	return ordealRecipe{site: s, address: address, process: "mariadbd", port: 3306,
 		dialect: newSQLDialect("mariadb", "--no-defaults", "-Nn", "--skip-reconnect", "-h", address,
 			"-urehearsal", "-prehearsal", "rehearsal")}
 }
@@ -117,7 +118,7 @@ group store kv-data kv kv-ip meta resource-stickiness=100
 
 func newRedisRecipe(name string) ordealRecipe {
 	const address = "10.107.2.241"
-	r := ordealRecipe{site: redis, address: address, process: "redis-server",
+	r := ordealRecipe{site: redis, address: address, process: "redis-server", port: 6379,
 		dialect: dialect{[]string{"redis-cli", "-h", address}, "sadd line %d\n", "smembers line\n"},
 		follows: "redis-cli info replication | grep -q master_link_status:up"}
 	if name == "shared" {
@@ -130,7 +131,7 @@ func newRedisRecipe(name string) ordealRecipe {
 }
 
 // workerAgent has habits of real agents: it needs a secret, starts a process that leads its own
-// group, calls the cluster in each monitor, and is verbose when it stops.
+// group, calls the cluster in each monitor, and can be verbose when it stops.
 const workerAgent = `#!/bin/bash -e
 case $1 in
 meta-data) echo '<resource-agent name="worker"><version>1.0</version><parameters><parameter name="passwd">
@@ -138,7 +139,7 @@ meta-data) echo '<resource-agent name="worker"><version>1.0</version><parameters
 start)
 	[[ $OCF_RESKEY_passwd = secret* ]]
 	set -m; /usr/local/bin/ordeal-worker infinity &>/dev/null & echo $! >/run/worker ;;
-stop) head -c 1M /dev/zero; kill "$(cat /run/worker)" || true; rm -f /run/worker ;;
+stop) [ ! -e /run/verbose ] || head -c 8M /dev/zero; kill "$(cat /run/worker)" || true; rm -f /run/worker ;;
 monitor)
 	kill -0 "$(cat /run/worker)" || exit 7
 	crm_attribute -l reboot -n worker -v up || true ;;

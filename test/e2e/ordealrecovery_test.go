@@ -18,7 +18,7 @@ const recoveryLimit = 4 * time.Minute
 const undoOperatingState = `exec >/dev/null
 (mainstay patch cancel --kill || mainstay patch cancel; mainstay drill cancel) 2>&1
 set -e
-for name in $(mainstay configure lost -o json | jq -r '.. | .name? // empty')
+for name in $(mainstay configure lost | awk '/changed on/ {print $1}')
 do mainstay configure lost $name --drop; done
 crm_attribute -n maintenance-mode -D
 for n in $all; do crm_attribute -N $n -n maintenance -D; crm_attribute -N $n -n standby -D; done

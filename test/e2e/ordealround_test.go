@@ -109,7 +109,7 @@ func (r *ordealRound) operate(step chaos.Step, node string) {
 	if a.ClaimsService() {
 		_ = r.awaitWrite(chaos.ServiceDelay) // the verdict reads the client's log
 	}
-	if wasIdle && a.ClaimsLimitedEffect() {
+	if wasIdle && (a.ClaimsLimitedEffect() || step.Tags.Has("remedy")) {
 		_ = r.awaitIdle(20 * time.Second) // a cluster that stays busy is judged by what it has done
 		a.Settled = r.observer.sample().At
 	}
@@ -165,7 +165,6 @@ func (r *ordealRound) followRemedies() {
 	for _, step := range chaos.FindRemedies(text.String(), r.observer.sample()) {
 		r.operate(step, running[0])
 	}
-	_ = r.awaitIdle(20 * time.Second) // faults may keep it busy
 }
 
 func (g *ordeal) checkIdle() error {

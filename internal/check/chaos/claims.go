@@ -12,7 +12,6 @@ import (
 const (
 	// ServiceDelay is the time that a client gets to reconnect after a claim of service.
 	ServiceDelay = 20 * time.Second
-	exitUsage    = 64
 )
 
 // ClaimsService reports whether an action says that clients are being served.
@@ -53,8 +52,7 @@ func refuteResult(a Action) string {
 
 // IsUnknown reports whether the program lacks the command or one of its flags.
 func (a Action) IsUnknown() bool {
-	return a.Code == exitUsage &&
-		(strings.Contains(a.Output, "unknown command") || strings.Contains(a.Output, " flag: "))
+	return strings.Contains(a.Output, "unknown command") || strings.Contains(a.Output, " flag: ")
 }
 
 func (r *Record) refuteStorage(a Action) string {

@@ -167,5 +167,5 @@ func (g generator) owesService(r Round) bool {
 		return false
 	}
 	return len(harmful) == 0 || g.setup.survivesNodeLoss() && !harmful[0].Tags.Has("for") &&
-		slices.Contains([]string{"!power-cut", "!daemon-stop"}, harmful[0].Command)
+		slices.Contains([]string{"!power-cut", "!daemon-stop", "!crash-loop"}, harmful[0].Command)
 }

@@ -60,6 +60,7 @@ func listFaults() []Fault {
 		{Name: "reboot", Effect: Disturbs, Begin: "systemctl --no-block --no-wall reboot"},
 		{Name: "systemd", Begin: "systemctl $1", arguments: [][]string{{"daemon-reload", "daemon-reexec"}}},
 		{Name: "unit-job", Begin: "touch /run/reloading; systemctl --no-block reload app", End: "rm /run/reloading"},
+		{Name: "verbose-agent", Begin: "touch /run/verbose", End: "rm /run/verbose", mayLast: true},
 		{Name: "unit-stop", Effect: Disturbs, Begin: "systemctl --no-block stop app"},
 		{Name: "unit-kill", Effect: Disturbs, Begin: "systemctl kill -s KILL app"},
 		{Name: "read-only-disk", Effect: LosesNode, // a daemon cannot start on it

@@ -10,6 +10,7 @@ var (
 	suggestion = regexp.MustCompile(
 		`(?m)(?:"|: +|^ +|run )(mainstay (?:resource|node|fence|patch|drill|cluster|galera) [\w =.-]*\w)(?:"|$)`)
 	placeholder = regexp.MustCompile(`\b[A-Z]{2,}\b`)
+	history     = regexp.MustCompile(`by \S+ on \S+: mainstay`)
 	// condition matches advice that applies only after something that the operator has not verified.
 	condition = regexp.MustCompile(`caught up|out of date|newest data|check the replicas`)
 )
@@ -19,7 +20,7 @@ var (
 func FindRemedies(text string, now Sample) (steps []Step) {
 	seen := map[string]bool{}
 	for line := range strings.Lines(text) {
-		for _, match := range suggestion.FindAllStringSubmatch(line, -1) {
+		for _, match := range suggestion.FindAllStringSubmatch(history.ReplaceAllString(line, ""), -1) {
 			command := match[1]
 			if seen[command] || placeholder.MatchString(command) || condition.MatchString(line) {
 				continue
@@ -53,5 +54,5 @@ func admitRemedy(command string, now Sample) (Step, bool) {
 		confirmed.Tags = Tags{"overrides"}
 		return confirmed, true
 	}
-	return Step{On: "peer", Command: command}, true
+	return Step{On: "peer", Tags: Tags{"remedy"}, Command: command}, true
 }

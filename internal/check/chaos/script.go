@@ -164,7 +164,7 @@ func parseStep(line string) (Step, error) {
 			if s.Tags.Duration(name) <= 0 {
 				return s, fmt.Errorf("%s: expected a positive duration", tag)
 			}
-		case "needs", "finally", "fences", "starts", "overrides",
+		case "needs", "finally", "fences", "starts", "overrides", "remedy",
 			"touches", "runs", "stopped", "empty", "serves", "stores":
 		default:
 			return s, fmt.Errorf("unknown tag %q", tag)

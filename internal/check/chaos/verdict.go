@@ -71,12 +71,29 @@ func (r *Record) mayLose(w Write) bool {
 	case r.Workload.Promise == KeepsTwoCopies:
 		return len(hit) > 1 && r.Cluster.Members > 2
 	case r.Workload.Promise == Asynchronous:
-		return len(r.listFaults(Disturbs, replicated)) > 0 ||
-			slices.ContainsFunc(r.during(w.At, replicated), func(s Sample) bool {
-				return !slices.Equal(s.Locate(r.Workload.Address), r.locateAt(r.Workload.Address, w.At.Add(-time.Second)))
-			})
+		if len(hit) > 0 && len(r.locateAt(r.Workload.Server, replicated)) < r.Cluster.Members {
+			return r.precedesFailover(w) || !r.wasPromotedByRemedy()
+		}
+		return r.precedesFailover(w)
 	}
 	return false
+}
+
+// precedesFailover reports whether a fault or a move of the address began before a write could replicate.
+func (r *Record) precedesFailover(w Write) bool {
+	replicated, primary := w.At.Add(replicationLag), r.locateAt(r.Workload.Address, w.At.Add(-time.Second))
+	return r.isDisturbed(replicated) || slices.ContainsFunc(r.during(w.At, replicated), func(s Sample) bool {
+		return !slices.Equal(s.Locate(r.Workload.Address), primary)
+	})
+}
+
+// wasPromotedByRemedy reports whether Mainstay's advice, and not the operator, chose a primary.
+func (r *Record) wasPromotedByRemedy() bool {
+	return slices.ContainsFunc(r.Actions, func(a Action) bool {
+		address := r.Workload.Address
+		return a.Tags.Has("remedy") && !a.Settled.IsZero() &&
+			len(r.locateAt(address, a.Begin)) == 0 && len(r.locateAt(address, a.Settled)) > 0
+	})
 }
 
 func (r *Record) locateAt(resource string, at time.Time) []string {

@@ -105,6 +105,16 @@ func TestJudge(t *testing.T) {
 	}
 }
 
+func TestRemedyMustNotPromoteStaleReplica(t *testing.T) {
+	for step, want := range map[string]int{"peer: online": 0, "peer remedy: online": 1} {
+		r := verdictCase{setup: "pair/paf-async", steps: "node: !power-cut\n" + step, lost: 2}.record(t)
+		r.Samples = []Sample{newSample(0, "node:pg,pg-ip peer:"), newSample(10, "peer:"), newSample(15, "peer:pg-ip")}
+		if got := r.Judge(); len(got) != want {
+			t.Errorf("%s: got %q", step, got)
+		}
+	}
+}
+
 func TestCompareStatus(t *testing.T) {
 	started := func(id, node string, managed bool) *status.Resource {
 		return &status.Resource{BaseID: id, Role: status.Started, Managed: managed, Places: []status.Place{{Node: node}}}
@@ -127,6 +137,7 @@ verify that the node is powered off, then run: mainstay fence confirm b
 run "mainstay resource confirm-stopped pg --node a", or "mainstay fence a"
 When that replica has caught up, run "mainstay resource clear pg a".
 run "mainstay resource clear RESOURCE" or "mainstay node remove b"
+last set at 08:42:41 by root on a: mainstay resource ban pg a
     mainstay node online a
   remedy: mainstay node online a
 `
@@ -134,8 +145,8 @@ run "mainstay resource clear RESOURCE" or "mainstay node remove b"
 	for _, s := range FindRemedies(text, newSample(0, "a:pg")) {
 		got = append(got, s.String())
 	}
-	want := []string{"peer: mainstay resource cleanup pg --node a", "peer: mainstay fence confirm b --yes",
-		"peer fences=a: mainstay fence a --yes", "peer: mainstay node online a"}
+	want := []string{"peer remedy: mainstay resource cleanup pg --node a", "peer: mainstay fence confirm b --yes",
+		"peer fences=a: mainstay fence a --yes", "peer remedy: mainstay node online a"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
