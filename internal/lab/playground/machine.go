@@ -37,8 +37,8 @@ type machine struct {
 	cut       [2]bool // links that are cut
 }
 
-// bootTimeout bounds how long pid 1 may take to make its mounts.
-const bootTimeout = 20 * time.Second
+// bootTimeout bounds how long pid 1 may take to make its mounts and run the first boot's commands.
+const bootTimeout = time.Minute
 
 // powerOn boots the machine; nothing happens if it is on.
 func (m *machine) powerOn() error {
