@@ -102,6 +102,10 @@ func (r *Record) refuteLimitedEffect(a Action) string {
 	if !a.ClaimsLimitedEffect() || a.Settled.IsZero() || r.isDisturbed(a.Settled) {
 		return ""
 	}
+	failedBefore := func(b Action) bool { return b.IsCommand() && b.Code != 0 && b.End.Before(a.Begin) }
+	if a.Tags.Has("touches") && slices.ContainsFunc(r.Actions, failedBefore) { // such as entering maintenance mode
+		return ""
+	}
 	samples, allowed := r.during(a.Begin, a.Settled), append(a.Tags.List("touches"), Daemon)
 	for _, s := range samples {
 		for _, node := range sortedKeys(samples[0].Nodes) {

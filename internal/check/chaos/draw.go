@@ -120,7 +120,7 @@ func (g generator) addSlip(r *Round) {
 	case "interrupt":
 		step.Tags = step.Tags.with(g.drawDuration("interrupt", 2*time.Second))
 	case "everywhere":
-		step.On = "members"
+		step.On, step.Tags = "members", step.Tags.without("empty") // it may speak of each node itself
 	}
 	r.Tags = r.Tags.with("slip=" + slip)
 	for j := i; j < len(r.Steps); j++ { // these claims depend on the steps before them

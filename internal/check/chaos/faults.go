@@ -40,7 +40,7 @@ func listFaults() []Fault {
 	return []Fault{
 		{Name: "power-cut", Effect: LosesNode, mayLast: true},
 		{Name: "isolation", Effect: Partitions, mayLast: true},
-		{Name: "service-link-cut", Effect: LosesNode}, // an agent may be unable to stop without its network
+		{Name: "service-link-cut", Effect: Partitions}, // the other link may be cut too
 		{Name: "spare-link-cut", mayLast: true},
 		{Name: "freeze", Effect: Partitions},
 		{Name: "stall", arguments: [][]string{{"processes", "network"}}},

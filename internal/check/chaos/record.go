@@ -96,7 +96,8 @@ func (r *Record) FormatTimeline() string {
 	var entries []entry
 	for _, a := range r.Actions {
 		text := fmt.Sprintf("%s# %s [exit %d, %.1f s]\n", a.Node, a.Command, a.Code, a.End.Sub(a.Begin).Seconds())
-		entries = append(entries, entry{a.Begin, strings.ReplaceAll(strings.TrimSpace(text+a.Output), "\n", "\n    | ")})
+		text = strings.ReplaceAll(strings.TrimSpace(text+a.Output), "\n", "\n    | ")
+		entries = append(entries, entry{a.Begin, text})
 	}
 	for _, f := range r.Fencings {
 		entries = append(entries, entry{f.At, f.Node + " is fenced"})

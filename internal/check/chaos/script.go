@@ -44,6 +44,7 @@ func (s Step) isDirective() bool {
 // IsCommand reports whether the step is a shell command.
 func (s Step) IsCommand() bool { return !strings.HasPrefix(s.Command, "!") }
 
+// String returns the step as a line of a script.
 func (s Step) String() string {
 	return strings.Join(append([]string{s.On}, s.Tags...), " ") + ": " + s.Command
 }
@@ -88,6 +89,7 @@ func (t Tags) without(names ...string) Tags {
 	return slices.DeleteFunc(slices.Clone(t), func(tag string) bool { return slices.Contains(names, tagName(tag)) })
 }
 
+// String returns the text that Parse reads.
 func (s Script) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "setup %s\n", s.Setup)

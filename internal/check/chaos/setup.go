@@ -65,6 +65,7 @@ type Setup struct {
 	Workload Workload
 }
 
+// String returns "CLUSTER/WORKLOAD".
 func (s Setup) String() string { return s.Cluster.Name + "/" + s.Workload.Name }
 
 // ListSingles returns the resources that may run on only one node. Beside its workload, every
