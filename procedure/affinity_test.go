@@ -27,3 +27,13 @@ func TestAddressWithFiniteColocationStaysWithItsPrimary(t *testing.T) {
 		t.Errorf("steps:\n%s", got)
 	}
 }
+
+func TestPatchLeavesPlacementToAffinities(t *testing.T) {
+	m := newModel(t, `<rsc_colocation id="apart" rsc="web" with-rsc="db-clone" with-rsc-role="Promoted" score="-50"/>`)
+	m.start(ops.StartProcedure{Kind: ops.ProcedurePatch, Reboot: true})
+	m.expect(m.finish(func(int, *Record) {
+		if bans := listBans(m.root); len(bans) > 0 {
+			t.Fatalf("a service is steered by %s", bans[0].Elem)
+		}
+	}), ops.ProgressPassed, "")
+}

@@ -266,7 +266,7 @@ func (m *machine) beginDrain() {
 // steer returns the bans of confineToPatched, unless they would make the effect of some edits worse.
 func (m *machine) steer(edits []cib.Edit, ids []string) []cib.Edit {
 	bans := m.confineToPatched(ids)
-	if len(bans) == 0 {
+	if len(bans) == 0 || reliesOnAffinity(m.root) { // SAP's enqueue server must go to its replicator
 		return nil
 	}
 	f, steered := m.simulate(edits...), m.simulate(slices.Concat(edits, bans)...)
