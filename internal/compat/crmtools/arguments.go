@@ -65,7 +65,7 @@ func rulesOf(tool string) argumentRules {
 			needs: map[string]string{"node": "cleanup refresh move ban clear fail restart", "lifetime": "move ban",
 				"operation": "cleanup", "interval": "cleanup", "parameter-value": "set-parameter",
 				"all": "list-options", "element": "set-parameter delete-parameter"},
-			excludes: map[string]string{"element": "meta utilization set-name nvpair recursive"}}
+			excludes: map[string]string{"set-name": "element", "nvpair": "element", "recursive": "element"}}
 	}
 	return argumentRules{}
 }

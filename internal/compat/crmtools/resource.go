@@ -89,6 +89,11 @@ func crmResource(ctx context.Context, env *face.Env, args []string) face.Code {
 	if code, done := f.parse(joinOptional(args, "--validate", "--force-check")); done {
 		return code
 	}
+	if o.element && f.hasAny("meta utilization") {
+		last := f.lastOf("element meta utilization set-property")
+		o.element = last.among("element set-property")
+		env.WarnTolerated("--%s overrides an earlier kind of attribute", last.name)
+	}
 	if o.file != "" {
 		env.UseCIBFile(o.file)
 	}
