@@ -89,7 +89,6 @@ func nodeForms() []form {
 		{"node", "fence NODE", "", (*Shell).fenceNode},
 		{"node", "clearstate [NODE]", "", (*Shell).clearNodeState},
 		{"node", "delete NODE", "", (*Shell).deleteNode},
-		{"node", "status [NODE]", "", (*Shell).showNodeXML},
 	}
 	for _, kind := range [][2]string{{"attribute", "--type=nodes"}, {"utilization", "--utilization --type=nodes"}, {"status-attr", "--type=status"}} {
 		tool := "crm_attribute --node=$NODE --name=$NAME " + kind[1]

@@ -64,7 +64,7 @@ func expandName(path, word string) string {
 		return word
 	}
 	// Names that crmsh 5 lacks must not make one of its abbreviations ambiguous.
-	extra := map[string][]string{"": {"up", "end", "back"}, "node": {"status"},
+	extra := map[string][]string{"": {"up", "end", "back"},
 		"configure": {"ms", "master", "acl_group", "fencing-topology"}}[path]
 	if name, _ := crm.Expand(word, slices.DeleteFunc(names, func(n string) bool { return slices.Contains(extra, n) })); name != "" {
 		return name

@@ -194,14 +194,6 @@ func (s *Shell) clearNodeState(ctx context.Context, args crm.Arguments) error {
 	return &intent.NotFound{Kind: "node", Name: names[0]}
 }
 
-// showNodeXML is "node status" of older versions of crmsh.
-func (s *Shell) showNodeXML(ctx context.Context, args crm.Arguments) error {
-	if args.Has("NODE") {
-		return s.runTool(ctx, "cibadmin", "--query", "--xpath=//nodes/node[@uname='"+args.Get("NODE")+"']")
-	}
-	return s.runTool(ctx, "cibadmin", "--query", "--scope=nodes")
-}
-
 // deleteNode reports an unknown node in crmsh's exact words, which Juju's charm takes for success.
 func (s *Shell) deleteNode(ctx context.Context, args crm.Arguments) error {
 	name := args.Get("NODE")
