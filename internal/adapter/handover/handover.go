@@ -211,6 +211,7 @@ func (h *Host) ToPacemaker(ctx context.Context, enable bool) error {
 	if err := removeFile(h.Root + recordFile); err != nil {
 		return err
 	}
+	defer h.eraseTriggers(ctx)
 	return hostfs.SyncDir(h.Root + Dir)
 }
 

@@ -108,7 +108,7 @@ func (h *Host) protect(ctx context.Context, r *record, o Options) error {
 	if err := h.divertDLMAgent(ctx, r); err != nil {
 		return fmt.Errorf("protect %s from a removal of the old packages: %w", dlmAgent, err)
 	}
-	if h.hasRPM() {
+	if h.hasRPM() && len(h.listToolPaths(o)) > 0 { // with the RPM, a new cluster has switched tools too
 		return h.protectFromRPM(ctx, r, o)
 	}
 	if len(o.Tools) == 0 { // a new cluster owes nothing to the old packages
@@ -239,9 +239,6 @@ func formatAptFile(kept []string) string {
 
 // unprotect undoes protect, except for the files in the record.
 func (h *Host) unprotect(ctx context.Context, r *record) error {
-	if r.Triggers {
-		return h.removeStandIn(ctx)
-	}
 	if !h.HasDpkg() {
 		return nil
 	}

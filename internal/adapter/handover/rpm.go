@@ -3,6 +3,7 @@ package handover
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -47,7 +48,6 @@ func (h *Host) protectFromRPM(ctx context.Context, r *record, o Options) error {
 		return err
 	}
 	plan := removal.Decide(host)
-	r.Triggers = true
 	if err := h.recordKept(r, plan.Keep); err != nil {
 		return err
 	}
@@ -65,7 +65,19 @@ func (h *Host) protectFromRPM(ctx context.Context, r *record, o Options) error {
 	if err := h.rpmDatabase().InstallStandIn(ctx, standIn); err != nil {
 		return fmt.Errorf("install the package %s: %w", removal.StandIn, err)
 	}
-	return nil
+	r.Triggers = true
+	return h.saveRecord(r)
+}
+
+// eraseTriggers ends a rollback. The triggers do nothing without the record, so a busy or damaged
+// package database must not keep Pacemaker from starting.
+func (h *Host) eraseTriggers(ctx context.Context) {
+	if !h.hasRPM() {
+		return
+	}
+	if err := h.removeStandIn(ctx); err != nil {
+		slog.Warn("cannot erase the package; run \"rpm --erase "+removal.StandIn+"\" later", "error", err)
+	}
 }
 
 // hideFromRPM declares paths as shared with other hosts, so that rpm neither replaces nor erases them.

@@ -93,3 +93,30 @@ func TestRollbackWithUnitsThatSystemdCannotRead(t *testing.T) {
 		t.Errorf("got %q, want %q", after, before)
 	}
 }
+
+func TestRepeatedTransactionKeepsEnablementAndStartsNothing(t *testing.T) {
+	h, o := switchRPMHost(t)
+	const enabled = adminDir + "/multi-user.target.wants/mainstay.service"
+	putFile(t, h, enabled, "-> /lib/systemd/system/mainstay.service")
+	before := listFiles(t, h)
+	for range 2 {
+		check(t, h.RunTrigger(t.Context(), stepBeforeErase, nil), removeFile(h.Root+enabled))
+	}
+	putFile(t, h, remoteRestartMarker, "")
+	check(t, h.RunTrigger(t.Context(), stepAfter, o.Tools))
+	if after := listFiles(t, h); !maps.Equal(after, before) {
+		t.Errorf("got %q, want %q", after, before)
+	}
+}
+
+func TestRollbackAndTarballSetupNeedNoRPM(t *testing.T) {
+	h, _ := switchRPMHost(t)
+	run := h.Run
+	h.Run = func(ctx context.Context, argv ...string) (string, error) {
+		if argv[0] == "rpm" {
+			return "", errors.New("the database is damaged")
+		}
+		return run(ctx, argv...)
+	}
+	check(t, h.ToPacemaker(t.Context(), true), h.ToMainstay(t.Context(), Options{}))
+}

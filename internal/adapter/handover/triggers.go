@@ -23,7 +23,10 @@ const (
 
 const (
 	// heldLinksFile has the enablement of the units while the scriptlets of an old package run.
-	heldLinksFile = "/run/mainstay-enablement.json"
+	heldLinksFile = Dir + "/enablement.json"
+	// remoteRestartMarker makes RHEL's pacemaker-remote start its unit at the end of a transaction. Its
+	// scriptlet creates it even for a stopped unit, because an offline "is-active" always succeeds.
+	remoteRestartMarker = "/var/lib/rpm-state/pacemaker/restart_pacemaker_remote"
 	// stopGuard is the drop-in that keeps those scriptlets from stopping a unit.
 	stopGuard = "/run/systemd/system/%s.d/mainstay-rpm.conf"
 )
@@ -83,7 +86,7 @@ func (h *Host) RunTrigger(ctx context.Context, step string, tools []string) erro
 			o := Options{KeepCorosync: h.keepsCorosync(), Tools: tools}
 			err = errors.Join(h.forgetErasedTools(r), h.switchTools(ctx, r, o))
 		}
-		return errors.Join(err, h.releaseUnits(ctx), h.syncChanges(r))
+		return errors.Join(err, removeFile(h.Root+remoteRestartMarker), h.releaseUnits(ctx), h.syncChanges(r))
 	}
 	return fmt.Errorf("unknown step %q: expected %s, %s or %s", step, stepBeforeUpdate, stepBeforeErase, stepAfter)
 }
@@ -97,6 +100,9 @@ func (h *Host) listHeldUnits() []string {
 
 // holdUnits saves the enablement of the units, and with refuseStop keeps them running.
 func (h *Host) holdUnits(ctx context.Context, refuseStop bool) error {
+	if err := h.restoreHeldLinks(); err != nil { // rpm was killed, and this is the next attempt
+		return err
+	}
 	links, err := json.Marshal(h.findLinks(h.listHeldUnits()))
 	if err != nil {
 		return err
@@ -147,11 +153,12 @@ func (h *Host) restoreHeldLinks() error {
 	}
 	for link, target := range held {
 		if !h.LinksTo(link, target) {
-			err = errors.Join(err, os.MkdirAll(h.Root+filepath.Dir(link), 0o755), hostfs.Symlink(target, h.Root+link))
+			err = errors.Join(err, os.MkdirAll(h.Root+filepath.Dir(link), 0o755), hostfs.Symlink(target, h.Root+link),
+				hostfs.SyncDir(h.Root+filepath.Dir(link)))
 		}
 	}
 	if err != nil {
 		return fmt.Errorf("restore the enablement of %s: %w", h.MainstayUnit().Name, err)
 	}
-	return removeFile(h.Root + heldLinksFile)
+	return errors.Join(removeFile(h.Root+heldLinksFile), hostfs.SyncDir(h.Root+Dir))
 }
