@@ -1,4 +1,4 @@
-// Package removal decides which Debian packages of Pacemaker's stack can be removed from a
+// Package removal decides which packages of Pacemaker's stack can be removed from a
 // migrated host, and what must be arranged so that their removal takes nothing else along.
 package removal
 
