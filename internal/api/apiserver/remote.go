@@ -53,7 +53,8 @@ func keepBody(r *http.Request) {
 		r.GetBody = func() (io.ReadCloser, error) { return http.NoBody, nil }
 		return
 	}
-	if r.URL.Path != "/v1/attributes" || r.ContentLength < 0 || r.ContentLength > replayed {
+	isAgentEdit := r.URL.Path == "/v1/cib" && r.Header.Get(AgentHeader) != "" // as on a member that restarts
+	if r.URL.Path != "/v1/attributes" && !isAgentEdit || r.ContentLength < 0 || r.ContentLength > replayed {
 		return
 	}
 	body, err := io.ReadAll(r.Body)
