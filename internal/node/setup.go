@@ -193,3 +193,13 @@ func (l *Loop) SetKeys(keys [][]byte) { l.setup.Key, l.setup.OldKeys = keys[0], 
 
 // ReconfigureLinks applies the current configuration and keys to the links.
 func (l *Loop) ReconfigureLinks() { l.wireIn(wire.Reconfigure{Config: wireConfig(l.setup)}) }
+
+// TableOfLinks returns the LinkAddresses of some nodes.
+func TableOfLinks(file *conf.Config, members []member.NodeID) map[member.NodeID][]string {
+	table := map[member.NodeID][]string{}
+	for _, id := range members {
+		n, _ := file.Node(id)
+		table[id] = LinkAddresses(file, n)
+	}
+	return table
+}

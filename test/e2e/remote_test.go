@@ -196,4 +196,10 @@ func TestRemoteTools(t *testing.T) {
 	}
 	r.wait("the connection to move to "+other, func(s *ops.Status) bool { return place(s, "node3") == other && promoted(s) })
 	check("after " + holder + " died")
+	for _, value := range []string{"sesame-1", "sesame-2"} { // only the first comes with an operation
+		r.exec(other, "cibsecret set db passwd "+value)
+		r.wait("the secret to reach the remote node", func(s *ops.Status) bool {
+			return promoted(s) && r.exec("node3", "cat /var/lib/pacemaker/lrm/secrets/db/passwd || true") == value
+		})
+	}
 }

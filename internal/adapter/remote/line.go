@@ -23,7 +23,8 @@ type Line struct {
 	there  welcome
 }
 
-// NewLine makes the line that an operation asks for; see Links.Run. server feeds the Server.
+// NewLine makes the line that an operation asks for; see Links.Run. server feeds the Server, and
+// passes a []secret.Secret to its StoreSecrets.
 func NewLine(c agent.Call, term uint64, id string, tolerance time.Duration, server func(host.Completion)) *Line {
 	x := &Line{link: newLink(c, term, id), server: server}
 	x.link.tolerance.Store(int64(tolerance))
@@ -83,6 +84,9 @@ func (x *Line) Carry(tell func(any)) bool {
 		o, err := jsonread.As[order](orders[0].Body)
 		if err != nil {
 			panic("remote: cannot decode a locally encoded request: " + err.Error())
+		}
+		if o.Secrets != nil {
+			x.server(o.Secrets)
 		}
 		x.server(asked{there, orders[0].Seq, o})
 	}

@@ -17,6 +17,7 @@ import (
 	"mainstay/agent"
 	"mainstay/cib"
 	"mainstay/fence"
+	"mainstay/internal/adapter/secret"
 	"mainstay/internal/host/hostcache"
 	"mainstay/internal/host/hostnet"
 	"mainstay/journal"
@@ -74,6 +75,7 @@ type Links struct {
 	mu        sync.Mutex
 	links     map[string]*link
 	tolerance time.Duration
+	secrets   secret.Snapshot
 	stops     sync.WaitGroup
 }
 
@@ -91,7 +93,8 @@ type link struct {
 	untold     error    // why it was lost meanwhile
 	answering  atomic.Bool
 	tolerance  atomic.Int64 // a time.Duration
-	keys       string       // names those that it has
+	secrets    secretFeed
+	keys       string // names those that it has
 
 	present   context.Context // ends with the latest link; nil before the first
 	attached  atomic.Bool     // see Server.detach
@@ -101,7 +104,7 @@ type link struct {
 // newLink makes the link that an operation asks for. A guest is not drained: it ends with the
 // resource that it is.
 func newLink(c agent.Call, term uint64, id string) *link {
-	return &link{node: c.Rsc, addr: address(c), session: newSession(),
+	return &link{node: c.Rsc, addr: address(c), session: newSession(), secrets: secretFeed{resources: map[string]bool{}},
 		hello: hello{Node: c.Rsc, Session: id, Term: term, Attach: true, Knock: c.Op == agent.Knock, Drains: c.Param("CRM_meta_container") == ""}}
 }
 
@@ -127,6 +130,7 @@ func (l *Links) Run(tag uint64, c agent.Call, term uint64, id string) {
 		x := newLink(c, term, id)
 		x.end, x.connecting = end, true
 		x.tolerance.Store(int64(l.tolerance))
+		x.setSecrets(l.secrets)
 		l.links[c.Rsc] = x
 		go l.start(ctx, x, tag, c.Timeout)
 		return
@@ -241,7 +245,7 @@ func (x *link) pass(in lrm.Input, tell func(any)) {
 			x.untold = nil
 		}
 	}
-	x.session.say(wrap(in))
+	x.session.say(x.secrets.attach(wrap(in)))
 }
 
 // start connects, as long as the operation may take, and then keeps the connection.
@@ -339,6 +343,7 @@ func (x *link) hear(text json.RawMessage, tell func(any)) (news, error) {
 	case n.LRM != "":
 		var history *cib.Elem
 		if history, err = cib.ParseString(n.LRM); err == nil {
+			x.resumeSecrets(history)
 			tell(Up{x.node, history, x.told, n.Arming, n.Journal})
 			x.told = true
 		}

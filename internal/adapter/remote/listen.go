@@ -108,6 +108,7 @@ func (s *Server) speak(ctx context.Context, c net.Conn) error {
 		if o.Keys != nil {
 			s.takeKeys(o.Keys) // here, since a disk may take its time
 		}
+		s.StoreSecrets(o.Secrets)
 		s.cfg.Host.Inject(asked{w.session, seq, o})
 	})
 }

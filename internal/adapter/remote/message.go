@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mainstay/fence"
+	"mainstay/internal/adapter/secret"
 	"mainstay/journal"
 	"mainstay/lrm"
 )
@@ -29,6 +30,8 @@ type order struct {
 	Detach  bool         `json:",omitempty"` // see Server.detach
 	Dismiss bool         `json:",omitempty"` // a node that leaves need not wait
 	Disarm  *uint64      `json:",omitempty"` // accompanies Dismiss, except from an older member; see agent.Dismiss
+
+	Secrets []secret.Secret `json:",omitempty"` // alone, or for Order
 
 	Unscheduled bool `json:",omitempty"` // accompanies Detach; see agent.Unscheduled
 

@@ -10,6 +10,7 @@ import (
 	"mainstay/agent"
 	"mainstay/fence"
 	"mainstay/internal/adapter/runner"
+	"mainstay/internal/adapter/secret"
 	"mainstay/internal/host"
 	"mainstay/journal"
 	"mainstay/lrm"
@@ -24,6 +25,7 @@ type ServerConfig struct {
 	TakeKeys func([][]byte) error // stores the cluster's keys, the newest first; nil: they are not changed
 	Watchdog bool                 // feed the machine's watchdog
 	Arming   fence.Arming         // reported to the cluster; inject a new one to change it
+	Secrets  secret.ReadWriter    // where Runner reads them
 	Records  Records
 	Boot     string // names this life of the machine: records of another one are void
 	// Restarted says that Begun was called before in this boot, so that Records must not be missing.

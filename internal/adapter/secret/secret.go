@@ -36,6 +36,25 @@ type Reader interface {
 	All() ([]Secret, error)
 }
 
+// ReadWriter can also store secrets.
+type ReadWriter interface {
+	Reader
+	Put(Secret) error
+}
+
+// Snapshot is a member's secrets after a change.
+type Snapshot struct {
+	All     []Secret
+	InUse   []Secret // those that the CIB refers to
+	Deleted []Secret // by this change
+}
+
+// IsNewer reports whether a secret should replace the stored one.
+func IsNewer(stored Reader, x Secret) bool {
+	have, err := stored.Get(x.Resource, x.Parameter)
+	return err != nil || x.Changed.After(have.Changed)
+}
+
 // Secret is the value of one parameter of a resource.
 type Secret struct {
 	Resource  string
@@ -47,6 +66,7 @@ type Secret struct {
 
 // The ways in which a secret can be unusable.
 var (
+	ErrName     = errors.New("invalid name")
 	ErrMissing  = errors.New("not stored on this node")
 	ErrUnsigned = errors.New("MD5 checksum is missing")
 	ErrMismatch = errors.New("MD5 checksum does not match")
@@ -56,7 +76,7 @@ var (
 func (s Store) path(resource, parameter string) (string, error) {
 	for _, n := range []string{resource, parameter} {
 		if n == "" || n == "." || n == ".." || strings.ContainsAny(n, "/\x00") || strings.HasSuffix(n, signature) {
-			return "", fmt.Errorf("invalid name %q for a secret", n)
+			return "", fmt.Errorf("%w %q for a secret", ErrName, n)
 		}
 	}
 	return filepath.Join(s.Dir, resource, parameter), nil

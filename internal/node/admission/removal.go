@@ -70,6 +70,18 @@ func checkQuorumForRemoval(state *engine.State, node string, force bool) error {
 			`"mainstay node remove --force ` + node + `"`}
 }
 
+// CheckMembersStay refuses a configuration file that lacks a member.
+func CheckMembersStay(state *engine.State, current, next *conf.Config) error {
+	for _, n := range current.Nodes {
+		if _, stays := next.Node(n.ID); !stays && state.View.Has(n.ID) {
+			return &ops.Problem{Kind: ops.Invalid,
+				Msg:    fmt.Sprintf("node %s is online but missing from the new nodelist", n.Name),
+				Remedy: `stop its daemon and run "mainstay node remove ` + n.Name + `"`}
+		}
+	}
+	return nil
+}
+
 // CheckDroppedNodes treats each node that a new configuration file lacks as a removal.
 func CheckDroppedNodes(state *engine.State, current, next *conf.Config, force bool) error {
 	for _, n := range current.Nodes {

@@ -23,6 +23,7 @@ import (
 	"mainstay/fence"
 	"mainstay/internal/adapter/remote"
 	"mainstay/internal/adapter/runner"
+	"mainstay/internal/adapter/secret"
 	"mainstay/internal/adapter/toollink"
 	"mainstay/internal/api/apiserver"
 	"mainstay/internal/host/linux"
@@ -92,7 +93,7 @@ func RunRemote(ctx context.Context, cfg RemoteConfig) error {
 		Restarted: restarted && boot == remoteBoot, Begun: func() error { return rememberBoot(cfg.StateDir, remoteBoot) },
 		Arming: arming(watch.InitialState()),
 		Handle: handleRemoteRequests(newTaskExecutor(cfg.StateDir, "", "mainstay-remote.service", m.Fork), checks),
-		Keys:   keys, TakeKeys: cfg.takeKeys,
+		Keys:   keys, TakeKeys: cfg.takeKeys, Secrets: secret.Store{Dir: secret.Dir},
 		Host: m, Parallel: 2 * runtime.NumCPU(), Log: cfg.Log, Watchdog: cfg.Watchdog != "",
 		Records: remote.File(filepath.Join(cfg.RunDir, remoteRecordsFile)), Boot: lifeOf("/proc"),
 		Runner: agents, Operating: checks.Operating, Stepped: cfg.raisePriority(),

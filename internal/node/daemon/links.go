@@ -59,13 +59,8 @@ func (c *reloader) resolveLinks(text []byte, members []member.NodeID) (current, 
 	return tableOf(have.conf, members), tableOf(hosts.Place(parsed, have.conf), members), err
 }
 
-func tableOf(file *conf.Config, members []member.NodeID) linkcheck.Table {
-	table := linkcheck.Table{}
-	for _, id := range members {
-		n, _ := file.Node(id)
-		table[id] = node.LinkAddresses(file, n)
-	}
-	return table
+func tableOf(file *conf.Config, ids []member.NodeID) linkcheck.Table {
+	return node.TableOfLinks(file, ids)
 }
 
 // verifyLinks refuses a configuration file with which the members might not reach each other.

@@ -253,12 +253,9 @@ func (c *reloader) spreadWith(ctx context.Context, text []byte, options ops.Relo
 // mayStart refuses a configuration with which a daemon that ends now could not start
 // again, though it can be read. It returns the addresses of its host names.
 func (c *reloader) mayStart(next *conf.Config) (node.Hosts, error) {
-	have, view := c.file.Load(), c.bus.State().View
-	for _, n := range have.conf.Nodes {
-		if _, stays := next.Node(n.ID); !stays && view.Has(n.ID) {
-			return nil, &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("node %s is online but missing from the new nodelist", n.Name),
-				Remedy: "stop its daemon and run \"mainstay node remove " + n.Name + "\""}
-		}
+	have := c.file.Load()
+	if err := admission.CheckMembersStay(c.bus.State(), have.conf, next); err != nil {
+		return nil, err
 	}
 	hosts, err := resolve(next, have.hosts, c.config.lookup())
 	if err != nil {

@@ -34,8 +34,9 @@ import (
 func newCluster(m *linux.Machine, cfg Config, file *conf.Config, self conf.Node) *Cluster {
 	b := bus.New(bus.Config{Platform: platform.Real{}, Self: self.ID, Log: cfg.Log,
 		Multicast: func(payload []byte) { m.Inject(node.Multicast{Payload: payload}) }})
+	links := remotes(cfg, file, m)
 	return &Cluster{host: m, fork: m.Fork, config: cfg, bus: b, background: background.NewRunner(cfg.Log),
-		secrets: secrets.New(b, cfg.secretStore()), links: remotes(cfg, file, m),
+		secrets: secrets.New(b, cfg.secretStore(), links.SetSecrets), links: links,
 		outside: newOutside(cfg, file, self, m), ended: make(chan struct{})}
 }
 

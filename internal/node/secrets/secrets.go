@@ -7,12 +7,13 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
-	"mainstay/cib"
 	"mainstay/engine"
 	"mainstay/internal/adapter/secret"
 	"mainstay/internal/node/bus"
+	"mainstay/internal/node/platform"
 	"mainstay/internal/node/workqueue"
 	"mainstay/member"
 	"mainstay/ops"
@@ -23,21 +24,20 @@ import (
 type Replicator struct {
 	bus   *bus.Bus
 	topic *bus.Topic[parcel]
-	store Store
+	store *retryingStore
 	work  workqueue.Queue // parcels reach the disk in the agreed order
 
-	arrivals bus.Arrivals // belongs to the event loop
+	toRemotes func(secret.Snapshot)
+	caughtUp  atomic.Pointer[platform.Signal] // closed when the latest catchUp has ended
+	arrivals  bus.Arrivals                    // belongs to the event loop
 }
 
-// Store is a secret.Store, except in the simulator.
-type Store interface {
-	secret.Reader
-	Put(secret.Secret) error
-}
-
-// New returns a Replicator.
-func New(b *bus.Bus, store Store) *Replicator {
-	k := &Replicator{bus: b, store: store, work: workqueue.Queue{Runtime: b}}
+// New returns a Replicator. It calls toRemotes at the start and after each change.
+func New(b *bus.Bus, disk secret.ReadWriter, toRemotes func(secret.Snapshot)) *Replicator {
+	k := &Replicator{bus: b, toRemotes: toRemotes, work: workqueue.Queue{Runtime: b}}
+	k.store = &retryingStore{disk: disk,
+		later: func(work func()) { b.AfterFunc(retryInterval, func() { k.work.Add(work) }) }}
+	k.work.Add(func() { k.forward(nil) })
 	k.topic = bus.Open(b, topicName, k.handle)
 	b.Follow(k.follow)
 	return k
@@ -75,6 +75,9 @@ func (k *Replicator) handle(from member.NodeID, p parcel) {
 			k.bus.Log.Error("cannot store resource secrets", "event", "secrets", "error", err)
 			r.Err = err.Error()
 		}
+		if len(p.Secrets) > 0 {
+			k.forward(p.Secrets)
+		}
 		if p.ID != "" {
 			k.topic.Send(parcel{ID: p.ID, Receipt: &r})
 		}
@@ -84,12 +87,9 @@ func (k *Replicator) handle(from member.NodeID, p parcel) {
 func (k *Replicator) take(p parcel) error {
 	var errs []error
 	for _, x := range p.Secrets {
-		if p.Newer {
-			if have, err := k.store.Get(x.Resource, x.Parameter); err == nil && !x.Changed.After(have.Changed) {
-				continue
-			}
+		if !p.Newer || secret.IsNewer(k.store, x) {
+			errs = append(errs, k.store.Put(x))
 		}
-		errs = append(errs, k.store.Put(x))
 	}
 	if p.Offer {
 		errs = append(errs, k.answerOffer(p))
@@ -101,10 +101,11 @@ func (k *Replicator) take(p parcel) error {
 // may have been deleted while this node was away; the CIB tells whether it is in use.
 func (k *Replicator) answerOffer(p parcel) error {
 	own, err := k.store.All()
+	used := listReferences(k.bus.State().CIB)
 	newer := slices.DeleteFunc(own, func(x secret.Secret) bool {
 		i := slices.IndexFunc(p.Secrets, func(o secret.Secret) bool { return o.Resource == x.Resource && o.Parameter == x.Parameter })
 		if i < 0 {
-			return !inUse(k.bus.State().CIB, x)
+			return !used[nameOf(x)]
 		}
 		return !x.Changed.After(p.Secrets[i].Changed)
 	})
@@ -114,34 +115,15 @@ func (k *Replicator) answerOffer(p parcel) error {
 	return err
 }
 
-// inUse tells whether the CIB refers to a secret.
-func inUse(root *cib.Elem, x secret.Secret) bool {
-	found := false
-	root.Path("configuration", "resources").Walk(func(e *cib.Elem) bool {
-		if e.ID() == x.Resource {
-			for set := range e.Named("instance_attributes") {
-				for nv := range set.Named("nvpair") {
-					found = found || nv.Get("name") == x.Parameter && nv.Get("value") == secret.Mark
-				}
-			}
-		}
-		return !found
-	})
-	return found
-}
-
 // follow has the DC offer its secrets to all members after a node joins.
 func (k *Replicator) follow(s engine.State) {
-	if !k.arrivals.Observe(s) || len(s.View.Members) < 2 || s.Coordinator != k.bus.Self {
+	if !k.arrivals.Observe(s) || len(s.View.Members) < 2 {
 		return
 	}
-	k.work.Add(func() {
-		all, err := k.store.All()
-		if err != nil {
-			k.bus.Log.Error("cannot read resource secrets", "event", "secrets", "error", err)
-		}
-		k.topic.Send(parcel{Secrets: all, Newer: true, Offer: true})
-	})
+	k.catchUp(s)
+	if s.Coordinator == k.bus.Self {
+		k.work.Add(func() { k.topic.Send(parcel{Secrets: k.readAll(), Newer: true, Offer: true}) })
+	}
 }
 
 // AwaitReceipt sends an empty parcel, and waits until a member has acknowledged it. It is the only

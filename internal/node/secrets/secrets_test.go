@@ -2,13 +2,17 @@ package secrets
 
 import (
 	"context"
+	"errors"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"mainstay/cib"
 	"mainstay/internal/adapter/secret"
 	"mainstay/internal/check/bustest"
+	"mainstay/ops"
 	"mainstay/protocol"
 )
 
@@ -16,10 +20,54 @@ import (
 func TestSecretsWithoutReceipt(t *testing.T) { synctest.Test(t, testWithoutReceipt) }
 
 func testWithoutReceipt(t *testing.T) {
-	k := New(bustest.NewNetwork(protocol.Latest, 1, 2).Buses[1], secret.Store{Dir: t.TempDir()})
+	k := New(bustest.NewNetwork(protocol.Latest, 1, 2).Buses[1], secret.Store{Dir: t.TempDir()},
+		func(secret.Snapshot) {})
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
 	if err := k.spread(ctx, nil); err == nil || !strings.Contains(err.Error(), "node 2 did not respond") || strings.Contains(err.Error(), "node 1") {
 		t.Errorf("node 2 is silent: %v", err)
+	}
+}
+
+// testDisk is slow, and can be full.
+type testDisk struct {
+	secret.Store
+	full atomic.Bool
+}
+
+func (d *testDisk) Put(x secret.Secret) error {
+	<-time.After(100 * time.Millisecond)
+	if d.full.Load() {
+		return errors.New("no space")
+	}
+	return d.Store.Put(x)
+}
+
+func TestRejoiningNodeUsesPresentSecret(t *testing.T) {
+	for _, full := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			n := bustest.NewNetwork(protocol.Latest, 1, 2)
+			n.State.CIB, _ = cib.ParseString(`<cib><configuration><resources><primitive id="db"><instance_attributes>
+				<nvpair name="password" value="lrm://"/></instance_attributes></primitive></resources></configuration></cib>`)
+			disk := &testDisk{Store: secret.Store{Dir: t.TempDir()}}
+			first := New(n.Buses[1], secret.Store{Dir: t.TempDir()}, func(secret.Snapshot) {})
+			second := New(n.Buses[2], disk, func(secret.Snapshot) {})
+			for _, value := range []string{"old", "new"} {
+				if err := first.Store(t.Context(), []ops.Secret{{Resource: "db", Parameter: "password", Value: value}}); err != nil {
+					t.Fatal(err)
+				}
+				n.Install(1)
+			}
+			disk.full.Store(full)
+			n.Install(1, 2)
+			if x, err := second.Get("db", "password"); string(x.Value) != "new" {
+				t.Errorf("full=%v: an agent gets %q, %v", full, x.Value, err)
+			}
+			disk.full.Store(false)
+			<-time.After(2 * retryInterval)
+			if x, err := disk.Get("db", "password"); string(x.Value) != "new" {
+				t.Errorf("full=%v: the disk has %q, %v", full, x.Value, err)
+			}
+		})
 	}
 }
