@@ -171,7 +171,7 @@ func smaller(s sim.Scenario, o simOptions) (sim.Scenario, error) {
 }
 
 func (a *app) simSeed(o simOptions) error {
-	s := sim.Draw(o.seed, sim.Usual(cmp.Or(o.like, o.seed)))
+	s := sim.Draw(o.seed, sim.ForSeed(cmp.Or(o.like, o.seed)))
 	s.Options.Log = o.log
 	if o.minimise {
 		if o.only != nil || o.drop != nil {
@@ -232,7 +232,7 @@ func (a *app) simSearch(ctx context.Context, o simOptions) error {
 	progress := a.everyMinute()
 	for ; more(mix.Histories) && (found == nil || o.goOn); seed++ {
 		like := guide.Next(seed)
-		s := sim.Draw(seed, sim.Usual(like))
+		s := sim.Draw(seed, sim.ForSeed(like))
 		r := s.Play()
 		virtual += r.Virtual
 		mix.Add(s, r)

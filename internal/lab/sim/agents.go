@@ -206,6 +206,10 @@ type call struct {
 
 // begin runs a command.
 func (a *Agents) begin(m *Machine, p *process) {
+	if s := m.world.site; s != nil {
+		s.beginAgent(m, p)
+		return
+	}
 	if strings.HasPrefix(path.Base(p.cmd.Path), "fence_") {
 		a.beginFence(m, p)
 		return

@@ -47,6 +47,8 @@ type Options struct {
 	Default Model
 	// Stepwise has agents work in steps, with side effects that no probe reports; see volumes.go.
 	Stepwise bool
+	// Services has daemons run their services, and agents call the cluster; see site.
+	Services bool
 	// BootTime is how long a machine takes from power to its daemon.
 	BootTime time.Duration
 	// RebootTime is how long a machine that is rebooted, as by a fence device, has no
@@ -142,6 +144,9 @@ func NewCluster(seed uint64, o Options) (*Cluster, error) {
 	}
 	if o.CIB != nil {
 		c.learn(o.CIB)
+	}
+	if o.Services {
+		c.site = newSite(c)
 	}
 	return c, nil
 }
@@ -247,12 +252,19 @@ func (c *Cluster) bootFunc(id member.NodeID) func(*Machine, bool) (Daemon, error
 		if c.opts.ProcessGroups != nil {
 			groups = c.opts.ProcessGroups(m, id)
 		}
-		loop, err := node.NewLoop(node.Setup{Self: id, Conf: list.conf, Key: key, Boot: fmt.Sprintf("%s-%d", m.Name, m.boots+m.afresh), SameBoot: sameBoot, Version: cmp.Or(c.opts.Version, "sim") + m.release, Features: m.features,
-			UUID: fmt.Sprintf("sim-%s-%d", m.Name, m.life), Parallel: 4, Host: m, Notes: &m.notes, Journal: &m.journal, Remotes: &connections{Machine: m, to: map[string]*connection{}}, Shared: c.shared, Forgetful: c.opts.Forgetful,
+		remotes := &connections{Machine: m, to: map[string]*connection{}}
+		setup := node.Setup{Self: id, Conf: list.conf, Key: key, Boot: fmt.Sprintf("%s-%d", m.Name, m.boots+m.afresh), SameBoot: sameBoot, Version: cmp.Or(c.opts.Version, "sim") + m.release, Features: m.features,
+			UUID: fmt.Sprintf("sim-%s-%d", m.Name, m.life), Parallel: 4, Host: m, Notes: &m.notes, Journal: &m.journal, Remotes: remotes, Shared: c.shared, Forgetful: c.opts.Forgetful,
 			Log:     slog.New(&storyHandler{c.World, m.Name, c.opts.Log}),
 			Planner: c.plannerOf(m), SBDTimeout: m.sbdTimeout(), ProcessGroups: groups, HoldsLocks: func() bool { return m.holdsLocks },
 			EndBoot: func() { m.ranAlready, m.afresh = false, m.afresh+1 },
-			Elapsed: func() time.Duration { return 0 }})
+			Elapsed: func() time.Duration { return 0 }}
+		if c.opts.Services {
+			if m.services, err = newNodeServices(list, &setup, remotes); err != nil {
+				return nil, err
+			}
+		}
+		loop, err := node.NewLoop(setup)
 		if err != nil {
 			return nil, err
 		}
@@ -264,6 +276,9 @@ func (c *Cluster) bootFunc(id member.NodeID) func(*Machine, bool) (Daemon, error
 		}
 		loop.Publish = func(s engine.State, events []engine.Event) { c.observe(m, &s, events) }
 		loop.Reconfigure = func(text string) { list.adopt(loop, text) }
+		if c.opts.Services {
+			m.services.start(loop)
+		}
 		c.loops[m.Name] = loop
 		return loop, nil
 	}

@@ -8,6 +8,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/internal/adapter/remote"
+	"mainstay/internal/adapter/secret"
 	"mainstay/internal/host"
 	"mainstay/lrm"
 )
@@ -17,6 +18,7 @@ type connections struct {
 	*Machine
 	to        map[string]*connection
 	tolerance time.Duration
+	secrets   secret.Snapshot
 }
 
 // connection is one to an outpost, from its start to its stop.
@@ -56,6 +58,7 @@ func (l *connections) Run(tag uint64, c agent.Call, term uint64, id string) {
 	have, res := l.to[c.Rsc], agent.Result{}
 	fresh := &connection{from: l.Machine, life: l.life, node: c.Rsc, tag: tag}
 	fresh.Line = remote.NewLine(c, term, id, l.tolerance, func(in host.Completion) { fresh.post().feed(in) })
+	fresh.SetSecrets(l.secrets)
 	up := have != nil && have.tag == 0 && have.state != closed
 	switch {
 	case up && have.Serves(c, term):
@@ -91,6 +94,14 @@ func (l *connections) SetTolerance(t time.Duration) {
 	l.tolerance = t
 	for _, n := range slices.Sorted(maps.Keys(l.to)) {
 		l.to[n].SetTolerance(t)
+		l.to[n].stir()
+	}
+}
+
+func (l *connections) setSecrets(s secret.Snapshot) {
+	l.secrets = s
+	for _, n := range slices.Sorted(maps.Keys(l.to)) {
+		l.to[n].SetSecrets(s)
 		l.to[n].stir()
 	}
 }

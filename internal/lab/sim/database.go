@@ -34,7 +34,7 @@ func (a *Agents) Lost(rsc string) int { return a.table(rsc).lost }
 // score is what the agent of a promotable resource does besides: it copies what
 // the promoted instance has, and says by its promotion score how far it is.
 func (a *Agents) score(m *Machine, c call) {
-	if !a.services.promotable[c.rsc] {
+	if !a.services.promotable[c.rsc] || m.world.site != nil { // which has its own database
 		return
 	}
 	w, t := m.world, a.table(c.rsc)

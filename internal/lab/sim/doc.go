@@ -71,4 +71,11 @@
 // met the deciders in new states (mix.go). In lives of years (years.go,
 // rates.go) all daemons are replaced in turn by those of an earlier
 // release and back (releases.go).
+//
+// # Whole nodes
+//
+// With Options.Services, daemons also run their services (nodeservices.go) as coroutines (tasks.go).
+// Agents call the cluster and wait for it (siteagents.go), and an operator follows runbooks with
+// mistakes (runbooks.go). Some faults outlast all steps (lasting.go), and the cluster is judged
+// after each step, before anything is repaired (verdict.go).
 package sim

@@ -46,6 +46,8 @@ type Profile struct {
 	Clients  int  // nothing but so many faults, and clients who write and read registers around each
 	Years    bool // a cluster that lives for long: failures expire within hours, rules name dates
 
+	Operated bool // what drawSite draws; the other fields do not apply
+
 	QuorumDevice bool // with Extra, without Rolling: an even number of nodes, a quorum device, and staggered boots
 
 	UpgradeFrom int         // the message version from which all nodes are upgraded in turn; 0: no upgrade
@@ -57,6 +59,9 @@ type Profile struct {
 // random faults and wishes. The steps do not depend on how the simulation
 // goes, so that steps can be left out.
 func Draw(seed uint64, p Profile) Scenario {
+	if p.Operated {
+		return drawSite(seed)
+	}
 	d := newDrawer(rand.New(rand.NewPCG(seed, 0x64726177)), p)
 	s := Scenario{Seed: seed, Options: d.options()}
 	if p.Clients > 0 {

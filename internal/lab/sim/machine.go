@@ -28,7 +28,9 @@ type Machine struct {
 	clock      clock
 	boot       func(m *Machine, sameBoot bool) (Daemon, error)
 	daemon     Daemon
-	life       int // counts starts of the daemon; what belongs to an earlier one is void
+	services   *nodeServices // of its latest daemon, with Options.Services
+	exits      int           // counts the daemons that ended by themselves
+	life       int           // counts starts of the daemon; what belongs to an earlier one is void
 	powered    bool
 	ranAlready bool // a daemon was started since it was switched on
 	dead       bool // it cannot be switched on
@@ -270,6 +272,7 @@ func (m *Machine) feed(c host.Completion) {
 	}
 	if why, left := m.daemon.Exited(); left {
 		m.world.tell("%s: the daemon ends: %s", m.Name, why)
+		m.exits++
 		m.world.checkLeave(m)
 		m.stopDaemon(false)
 		if m.back > 0 {

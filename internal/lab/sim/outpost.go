@@ -9,6 +9,7 @@ import (
 	"mainstay/cib"
 	"mainstay/internal/adapter/remote"
 	"mainstay/internal/adapter/runner"
+	"mainstay/internal/adapter/secret"
 	"mainstay/internal/host"
 	"mainstay/internal/node"
 	"mainstay/lrm"
@@ -42,7 +43,9 @@ func (w *World) addOutpost(name, maker string, bootTime time.Duration) *outpost 
 
 // serve makes the executor.
 func (o *outpost) serve(m *Machine, sameBoot bool) (Daemon, error) {
-	s := remote.NewServer(remote.ServerConfig{Host: m, Runner: runner.Config{Exists: m.Exists}, Parallel: 4,
+	files := secretFiles{m.daemonProgram()}
+	s := remote.NewServer(remote.ServerConfig{Host: m, Parallel: 4,
+		Runner: runner.Config{Exists: m.Exists, Secrets: files}, Secrets: files,
 		Watchdog: o.guarded, Records: o, Restarted: sameBoot, Boot: fmt.Sprint(m.boots), Log: slog.New(&storyHandler{m.world, m.Name, m.world.log})})
 	return executor{s, o}, s.Begin()
 }
@@ -65,7 +68,9 @@ type executor struct {
 
 // Feed implements Daemon. The member that holds the connection answers the cluster's tools.
 func (x executor) Feed(c host.Completion) {
-	switch c.(type) {
+	switch c := c.(type) {
+	case []secret.Secret:
+		x.StoreSecrets(c)
 	case node.Stop:
 		x.Server.Feed(remote.Leave{})
 	case node.Call:

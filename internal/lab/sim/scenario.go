@@ -21,12 +21,18 @@ type Step struct {
 	For    time.Duration // until a fault is repaired; 0: at the end of the scenario
 	Fault  Fault         // if its Kind is not ""
 	Wish   Wish          // else
+	// Lasting has the fault outlast all steps: Dead and Leave with a dead fence device, DiskFull, or a
+	// DaemonKill in every operation. It needs Options.Services, with which At counts from the previous step.
+	Lasting bool
 }
 
 // String tells the step in a line.
 func (s Step) String() string {
 	if s.Fault.Kind == "" {
 		return fmt.Sprintf("%7.3f s  %s", s.At.Seconds(), s.Wish)
+	}
+	if s.Lasting {
+		return fmt.Sprintf("%7.3f s  %s, lasting", s.At.Seconds(), s.Fault)
 	}
 	if s.For == 0 {
 		return fmt.Sprintf("%7.3f s  %s", s.At.Seconds(), s.Fault)
@@ -86,6 +92,7 @@ func (s Scenario) Play() Result {
 	if err != nil {
 		return Result{Problems: []string{err.Error()}}
 	}
+	defer c.tasks.close()
 	problems := c.play(s)
 	sum := sha256.Sum256([]byte(c.Story()))
 	return Result{Problems: problems, Virtual: c.Now, Events: c.handled, Up: c.up, Story: c.Story(), Timeline: c.Timeline(), Struck: c.struck, Met: c.shared.Met,
@@ -212,6 +219,10 @@ func texts(list []Breach) []string {
 
 // perform lets the steps happen at their times.
 func (c *Cluster) perform(steps []Step) {
+	if c.site != nil {
+		c.site.operate(steps)
+		return
+	}
 	began := c.Now
 	end := began
 	for _, s := range steps {

@@ -125,7 +125,7 @@ func TestSimOperator(t *testing.T) {
 
 // TestSimUsual plays what "mainstay sim" plays for a seed.
 func TestSimUsual(t *testing.T) {
-	eachSeed(t, func(t *testing.T, seed uint64) { play(t, seed, Usual(seed)) })
+	eachSeed(t, func(t *testing.T, seed uint64) { play(t, seed, ForSeed(seed)) })
 }
 
 // TestSimDaemonIsNotTheService kills daemons and starts them again at once: no
@@ -192,7 +192,7 @@ func hashes(atOnce int) []string {
 		wg.Go(func() {
 			for i := next.Add(1) - 1; i < count; i = next.Add(1) - 1 {
 				seed := *from + i
-				out[i] = Draw(seed, Usual(seed)).Play().Hash
+				out[i] = Draw(seed, ForSeed(seed)).Play().Hash
 			}
 		})
 	}

@@ -118,6 +118,12 @@ func (s Scenario) shapes() []string {
 	if s.Options.Tolerance > 0 {
 		out = append(out, "a stall tolerance")
 	}
+	if s.Options.Services {
+		out = append(out, "the daemon's services")
+	}
+	if slices.ContainsFunc(s.Steps, func(st Step) bool { return st.Lasting }) {
+		out = append(out, "a lasting fault")
+	}
 	if s.Options.Stepwise {
 		out = append(out, "stepwise agents")
 	}

@@ -29,6 +29,9 @@ func (c *Cluster) Verify() []string {
 	out = append(out, c.mistaken()...)
 	out = append(out, c.unended()...)
 	out = append(out, c.alarmed()...)
+	if c.site != nil {
+		out = append(out, c.site.verifyFiles()...)
+	}
 	for _, a := range c.Plan().Graph.Work() {
 		out = append(out, fmt.Sprintf("it does not end: the quiet cluster still plans %s on %s (%s)", a.Key, a.Node, a.Reason))
 	}
@@ -91,6 +94,11 @@ func (c *Cluster) missing(s Service) []string {
 
 // mistaken compares what the cluster believes with the world.
 func (c *Cluster) mistaken() []string {
+	first := c.Running()[0]
+	return c.mistakenIn(c.plan.Unpack(sched.Input{CIB: c.state[first.Name].CIB, Now: first.Wall()}))
+}
+
+func (c *Cluster) mistakenIn(shown *status.Cluster) []string {
 	believed := map[string]bool{}
 	var walk func(list []*status.Resource)
 	walk = func(list []*status.Resource) {
@@ -109,8 +117,7 @@ func (c *Cluster) mistaken() []string {
 			}
 		}
 	}
-	first := c.Running()[0]
-	walk(c.plan.Unpack(sched.Input{CIB: c.state[first.Name].CIB, Now: first.Wall()}).Resources)
+	walk(shown.Resources)
 	var out []string
 	for _, id := range slices.Sorted(maps.Keys(c.Agents.roles)) {
 		for _, m := range c.Agents.Owners(id) {

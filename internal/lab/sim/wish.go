@@ -41,12 +41,14 @@ const (
 	Load        WishKind = "load"        // the list of nodes is replaced by that of another cluster [Value: how far the ids are off]
 	Stale       WishKind = "stale"       // an edit that holds only for the version with which the cluster came up [Value]
 	Retune      WishKind = "retune"      // a resource gets another volume [Resource, Value]
+	Runbook     WishKind = "runbook"     // a procedure; see runbooks [Name, Node, Value: DEVIATION:STEP, After]
 	Get         WishKind = "get"         // a register is read, as all agree that it is [Name]
 )
 
 // WishKinds lists all wishes.
 func WishKinds() []WishKind {
-	return []WishKind{Standby, Unstandby, Maintenance, Prefer, Property, Stop, Start, Cleanup, Restart, Upgrade, FenceNode, Insist, Swap, Add, Remove, Roll, Mark, Join, Expel, Rename, Load, Stale, Retune}
+	return []WishKind{Standby, Unstandby, Maintenance, Prefer, Property, Stop, Start, Cleanup, Restart, Upgrade, FenceNode, Insist, Swap, Add, Remove, Roll, Mark, Join, Expel, Rename, Load, Stale, Retune,
+		Runbook}
 }
 
 // Wish is what an operator asks a node for.

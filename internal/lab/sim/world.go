@@ -25,6 +25,9 @@ type World struct {
 	outposts     []*outpost // remote nodes, then guests in the order in which they first ran
 	outpostNamed map[string]*outpost
 
+	tasks taskList
+	site  *site // nil without Options.Services
+
 	log       bool // the story has all that daemons log
 	rng       *rand.Rand
 	events    events
@@ -114,6 +117,7 @@ func (w *World) Run(until time.Duration) {
 		w.Now = e.at
 		w.handled++
 		fips140.WithoutEnforcement(e.do) // the encryption of simulated links protects nothing
+		w.tasks.run()
 		w.check()
 	}
 	if !w.stopped() {

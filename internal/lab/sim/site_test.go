@@ -1,0 +1,84 @@
+package sim
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"mainstay/cib"
+	"mainstay/ops"
+)
+
+// TestSimOperated plays operators' procedures and lasting faults on nodes with all their services.
+func TestSimOperated(t *testing.T) {
+	eachSeed(t, func(t *testing.T, seed uint64) { play(t, seed, Profile{Operated: true}) })
+}
+
+func startSite(t *testing.T, preferred string, remotes ...string) *site {
+	t.Helper()
+	c := newTest(t, 1, Options{Services: true, Nodes: 2, Token: time.Second, Tolerance: 15 * time.Second,
+		Remotes: remotes, CIB: siteCIB([]string{"n1", "n2"}, remotes, preferred), Log: *logs})
+	t.Cleanup(c.tasks.close)
+	c.Boot()
+	c.site.judge()
+	requireLaws(t, c.site)
+	return c.site
+}
+
+func requireLaws(t *testing.T, s *site) {
+	t.Helper()
+	if len(s.Broken()) > 0 || s.committed == 0 {
+		t.Fatalf("%d rows committed; violations: %v", s.committed, s.Broken())
+	}
+}
+
+func TestSiteRemoteNodeGetsOnlyItsSecrets(t *testing.T) {
+	s := startSite(t, "far", "far")
+	far := s.Machine("far")
+	files := secretFiles{far.daemonProgram()}
+	for want := 1; want <= 2; want++ { // the second time, the holder has ordered no start
+		s.perform(action{run: (*site).changePassword}, far)
+		if all, _ := files.All(); len(all) != 1 || string(all[0].Value) != fmt.Sprint(want) {
+			t.Fatalf("after change %d, the remote node has %+v", want, all)
+		}
+		s.perform(action{run: (*site).replaceDaemon, harmless: true}, far.Governor())
+	}
+	requireLaws(t, s)
+	deletion := ops.KeepSecrets{Secrets: []ops.Secret{{Resource: "app", Parameter: passwordParameter, Gone: true}}}
+	s.perform(action{run: requesting(deletion)}, far)
+	if all, _ := files.All(); len(all) > 0 {
+		t.Errorf("after the deletion, the remote node has %+v", all)
+	}
+}
+
+func TestSiteReplacedNodeGetsSecretsBeforeProbes(t *testing.T) {
+	s := startSite(t, "n2")
+	s.follow(Wish{Name: "replacement", Node: "n2"})
+	requireLaws(t, s)
+	if s.Agents.Role("app", "n2") != Started {
+		t.Error("app has not returned to the new node")
+	}
+}
+
+// Each case does what a faulty cluster would, and the checkers must object.
+func TestSiteCheckersObject(t *testing.T) {
+	stopAll := requesting(ops.Edit{Edits: []cib.Edit{propertyEdit("stop-all-resources", "true")}})
+	for law, misbehave := range map[string]func(*site){
+		"no needless disturbance":    func(s *site) { s.perform(action{run: stopAll, harmless: true}, s.Machines[0]) },
+		"progress while faults last": func(s *site) { s.perform(action{run: stopAll}, s.Machines[0]) },
+		"no stale promotion":         func(s *site) { clear(s.rows) },
+		"secrets arrive first":       func(s *site) { s.Machines[0].Remove(secretPath("app", passwordParameter)) },
+	} {
+		s := startSite(t, "n1")
+		misbehave(s)
+		if s.judge(); len(s.Broken()) == 0 || s.Broken()[0].Law != law {
+			t.Errorf("want a violation of %q, got %v", law, s.Broken())
+		}
+	}
+}
+
+func TestSiteIsDeterministic(t *testing.T) {
+	if first, again := drawSite(7).Play(), drawSite(7).Play(); first.Hash != again.Hash {
+		t.Errorf("two runs differ: %s and %s", first.Hash, again.Hash)
+	}
+}
