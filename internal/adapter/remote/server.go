@@ -55,6 +55,7 @@ type Server struct {
 	hangUp  func()        // ends its link
 	link    int           // counts links; the last is the present one
 	left    time.Duration // when that ended, 0: it is there
+	linked  time.Duration // when that began
 	way     *way          // to the member, for who asks here
 	drains  bool          // see hello
 	leaving leaving
@@ -183,6 +184,7 @@ func (s *Server) Feed(c host.Completion) {
 		delete(s.runs, c.Tag)
 		delete(s.tags, r.tag)
 		s.countOperations()
+		s.excuseTimeout(c)
 		s.step(lrm.Done{Tag: r.tag, Result: s.runner.Result(r.call, c), Wall: s.wall()})
 	case host.Stirred:
 		s.step(lrm.Check{Rsc: c.About, Wall: s.wall()})
@@ -284,6 +286,7 @@ func (s *Server) greet(g greeting) welcome {
 	s.attached, s.changed = h.Attach && h.Drains && s.cfg.Watchdog, true // a guest is fenced through its host
 	s.way.cut()
 	s.link++
+	s.linked = s.cfg.Host.Now()
 	s.meal = min(s.meal, s.cfg.Host.Now()) // a starving watchdog is fed at once
 	s.again(known)
 	if rearmed := s.setTolerance(h.Tolerance); known {

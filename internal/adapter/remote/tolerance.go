@@ -6,6 +6,9 @@ import (
 	"errors"
 	"net"
 	"time"
+
+	"mainstay/internal/host"
+	"mainstay/lrm"
 )
 
 // A link breaks after 3 s of silence, or at once if the executor ends. That is harmless, since the
@@ -67,4 +70,12 @@ func (s *Server) setTolerance(t time.Duration) bool {
 	s.tolerance = t
 	s.way.tolerance.Store(int64(t))
 	return s.extendWatchdog(t)
+}
+
+// excuseTimeout has a recurring monitor repeated if the link was down while it ran. Its agent may
+// have waited in a cluster tool for a member that stalls.
+func (s *Server) excuseTimeout(x host.Exited) {
+	if x.TimedOut && (s.left != 0 || s.cfg.Host.Now()-s.linked < x.Took) {
+		s.step(lrm.Stalled{Tolerance: s.tolerance})
+	}
 }

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -80,5 +81,22 @@ func TestSiteCheckersObject(t *testing.T) {
 func TestSiteIsDeterministic(t *testing.T) {
 	if first, again := drawSite(7).Play(), drawSite(7).Play(); first.Hash != again.Hash {
 		t.Errorf("two runs differ: %s and %s", first.Hash, again.Hash)
+	}
+}
+
+// The monitor of db calls a tool, and its timeout is shorter than the stall.
+func TestSiteStalledHolderDisturbsNoRemoteNode(t *testing.T) {
+	s := startSite(t, "far", "far")
+	began, pause := s.Now, Fault{Kind: Pause, Node: s.Machine("far").Governor().Name}
+	for range 3 {
+		s.Inject(pause)
+		s.Run(s.Now + 14*time.Second)
+		s.Repair(pause)
+		s.Run(s.Now + 18*time.Second)
+	}
+	s.checkUndisturbed(began, "after a stall")
+	requireLaws(t, s)
+	if !strings.Contains(s.Story(), "far: the monitor of db fails: timeout") {
+		t.Error("no monitor has timed out")
 	}
 }
