@@ -46,6 +46,7 @@ func createServices(c *Cluster, h *linux.Machine, file configFile, self conf.Nod
 	c.static = static{cluster: file.conf.Totem.ClusterName, self: self.Name, build: cfg.Version,
 		builtIn: file.conf.System.Agents == builtInAgents, id: self.ID, started: h.Wall()}
 	c.file.Store(&file)
+	c.secrets.Encrypted = func() bool { return c.file.Load().private() }
 	c.editor = admission.Editor{Bus: c.bus, Node: self.Name, Compute: c.compute,
 		Submit: func(ctx context.Context, user string, r ops.Edit, tried engine.Tried) (engine.Reply, error) {
 			return ask(ctx, h, node.Call{User: user, Body: r, Tried: tried})

@@ -22,6 +22,9 @@ import (
 // Replicator keeps the secrets of all members equal. They travel in ordered multicast messages,
 // which are encrypted like all cluster traffic. Members of older releases ignore them.
 type Replicator struct {
+	// Encrypted reports whether cluster traffic is. If not, this node offers no secrets.
+	Encrypted func() bool
+
 	bus   *bus.Bus
 	topic *bus.Topic[parcel]
 	store *retryingStore
@@ -35,6 +38,7 @@ type Replicator struct {
 // New returns a Replicator. It calls toRemotes at the start and after each change.
 func New(b *bus.Bus, disk secret.ReadWriter, toRemotes func(secret.Snapshot)) *Replicator {
 	k := &Replicator{bus: b, toRemotes: toRemotes, work: workqueue.Queue{Runtime: b}}
+	k.Encrypted = func() bool { return true }
 	k.store = &retryingStore{disk: disk,
 		later: func(work func()) { b.AfterFunc(retryInterval, func() { k.work.Add(work) }) }}
 	k.work.Add(func() { k.forward(nil) })
@@ -91,7 +95,7 @@ func (k *Replicator) take(p parcel) error {
 			errs = append(errs, k.store.Put(x))
 		}
 	}
-	if p.Offer {
+	if p.Offer && k.Encrypted() {
 		errs = append(errs, k.answerOffer(p))
 	}
 	return errors.Join(errs...)
@@ -117,7 +121,7 @@ func (k *Replicator) answerOffer(p parcel) error {
 
 // follow has the DC offer its secrets to all members after a node joins.
 func (k *Replicator) follow(s engine.State) {
-	if !k.arrivals.Observe(s) || len(s.View.Members) < 2 {
+	if !k.arrivals.Observe(s) || len(s.View.Members) < 2 || !k.Encrypted() {
 		return
 	}
 	k.catchUp(s)

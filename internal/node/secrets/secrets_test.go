@@ -10,8 +10,10 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/engine"
 	"mainstay/internal/adapter/secret"
 	"mainstay/internal/check/bustest"
+	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/protocol"
 )
@@ -70,4 +72,18 @@ func TestRejoiningNodeUsesPresentSecret(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestNoSecretsOnUnencryptedLinks(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		store := secret.Store{Dir: t.TempDir()}
+		if err := store.Put(secret.Secret{Resource: "db", Parameter: "password", Changed: time.Now()}); err != nil {
+			t.Fatal(err)
+		}
+		b := bustest.NewBus(1, func(payload []byte) { t.Errorf("sent %s", payload) })
+		New(b, store, func(secret.Snapshot) {}).Encrypted = func() bool { return false }
+		b.Publish(&engine.State{Synced: true, Coordinator: 1, View: member.View{Members: []member.NodeID{1, 2}}})
+		b.Deliver(2, []byte("secrets\n"+`{"Secrets":[{"Resource":"db","Parameter":"password"}],"Newer":true,"Offer":true}`))
+		synctest.Wait()
+	})
 }
