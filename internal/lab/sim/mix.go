@@ -29,7 +29,7 @@ const maxLike = 32
 
 // Next is the seed whose mix a seed is played with: its own, or another's.
 func (g *Guide) Next(seed uint64) uint64 {
-	if len(g.like) == 0 || seed/8%2 == 0 { // eight in a row are of all kinds (Usual)
+	if len(g.like) == 0 || seed/8%2 == 0 || ForSeed(seed).Operated { // eight in a row are of all kinds (Usual)
 		return seed
 	}
 	return g.like[seed%uint64(len(g.like))]
@@ -44,7 +44,7 @@ func (g *Guide) Learn(like uint64, r Result) {
 	for m, n := range r.Met { //order: sums
 		g.Met[m] += n
 	}
-	if len(g.Met) > before && !slices.Contains(g.like, like) {
+	if len(g.Met) > before && !slices.Contains(g.like, like) && !ForSeed(like).Operated { // which has no mix
 		g.like = append(g.like, like)
 		g.like = g.like[max(0, len(g.like)-maxLike):]
 	}
