@@ -9,7 +9,6 @@ import (
 	"mainstay/cib"
 	"mainstay/errand"
 	"mainstay/internal/pure/disruption"
-	"mainstay/internal/pure/forecast"
 	"mainstay/ops"
 	"mainstay/status"
 )
@@ -39,7 +38,7 @@ func (r *Record) isBarred(id string) bool {
 
 func (m *machine) hasBarredReplica() bool {
 	return slices.ContainsFunc(m.listTop(), func(r *status.Resource) bool {
-		return m.isBarred(r.ID) && slices.Contains(m.Active(r.ID, ""), m.step().Node)
+		return m.isBarred(r.ID) && m.runsOnNode(r)
 	})
 }
 
@@ -52,6 +51,9 @@ func (m *machine) listBars() (bars []cib.Edit) {
 	for _, r := range m.listTop() {
 		if r.Kind == status.Clone && m.isBarred(r.ID) {
 			bar(r.ID, m.step().Node)
+		}
+		if m.isBarred(r.ID) && m.lacksElectedPrimary(r) {
+			bars = append(bars, m.banUntilStopped(r))
 		}
 		for _, x := range m.Cursor.Stale {
 			if x.Resource == r.ID {
@@ -75,6 +77,9 @@ func isCurrent(host Result, id string) bool {
 func (m *machine) releaseReplicas() (released, ok bool) {
 	node := m.step().Node
 	for _, r := range m.listTop() {
+		if m.advanceElection(r) {
+			return true, true
+		}
 		if !m.Idle || !m.isUp(node) || !m.isBarred(r.ID) || !m.hasPrimary(r.ID) {
 			continue
 		}
@@ -110,7 +115,7 @@ func (m *machine) listEndangered() (ids []string) {
 	c, s := m.Cursor, m.step()
 	for _, r := range m.listTop() {
 		if m.Strength[r.ID].Promoted == 0 || slices.Contains(slices.Concat(s.Stops, c.Elsewhere), r.ID) ||
-			m.hasPrimary(r.ID) || m.electsSafely(r) {
+			m.hasPrimary(r.ID) || m.electsSafely(r) || m.lacksElectedPrimary(r) && !m.runsOnNode(r) {
 			continue
 		}
 		isStopped := c.Drained && !slices.Contains(m.Active(r.ID, ""), s.Node)
@@ -121,14 +126,6 @@ func (m *machine) listEndangered() (ids []string) {
 		}
 	}
 	return ids
-}
-
-// electsSafely reports whether the agent of a clone cannot choose a replica that has missed writes during
-// the step: it compares it with another replica, or no commit could complete. A ban would do harm, because
-// the agent needs the replica's vote, and does not choose again if the winner cannot be promoted.
-func (m *machine) electsSafely(r *status.Resource) bool {
-	return forecast.FindElector(r) != "" && len(m.Cursor.Stale) == 0 &&
-		(r.Max > 2 || slices.Contains(m.step().Blocks, r.ID))
 }
 
 // noteSuccession reports whether a new primary has just appeared, after which the drained one is stale.

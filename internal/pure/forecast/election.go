@@ -31,6 +31,10 @@ func FindElector(clone *status.Resource) string {
 	return ""
 }
 
+// ComparesReplicas reports whether such an election needs more than one replica, so that a single
+// stale one cannot win it.
+func ComparesReplicas(clone *status.Resource) bool { return FindElector(clone) != "" && clone.Max > 2 }
+
 // elect returns the CIB after the elections that are due in an idle cluster. The agent disregards
 // constraints, and its choice depends on the data, so an election counts only if every candidate
 // would be promoted. Nothing is assumed for a clone that had no primary before.
