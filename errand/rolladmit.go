@@ -17,7 +17,7 @@ import (
 // checkLifetime is how long the results of a ReplicaCheck count as fresh.
 const checkLifetime = 10 * time.Second
 
-// ReplicaCheck is the check of the replicas that precedes each node of a rolling restart.
+// ReplicaCheck is the check of the replicas before and after each node of a rolling restart.
 type ReplicaCheck struct {
 	Probes  []replicacheck.Probe
 	Results []ops.Replica // one for each probe; the caller supplies them
@@ -29,7 +29,7 @@ type ReplicaCheck struct {
 // PlanReplicaCheck returns the check that a rolling restart waits for, or nil.
 func PlanReplicaCheck(root *cib.Elem, now time.Time) *ReplicaCheck {
 	e, ok := FindRoll(root)
-	if !ok || e.Rolling.Ended() || e.Rolling.Phase == Stopping || len(e.Rolling.Left)+len(e.Rolling.barred) == 0 {
+	if !ok || e.Rolling.Ended() || e.Rolling.Phase == Stopping {
 		return nil
 	}
 	return e.Rolling.planCheck(root, now, sched.Unpack(sched.Input{CIB: root, Now: now}))
@@ -79,15 +79,15 @@ func (r *roller) listFreshResults() ([]ops.Replica, bool) {
 	return r.in.Replicas.Results, true
 }
 
-// findObstacle returns what stands against the next node, or against lifting the bars of the last one.
+// findObstacle returns what stands against the next node, or against finishing the last one.
 // Without fresh results, known is false.
 func (r *roller) findObstacle() (why string, known bool) {
-	if len(r.Left)+len(r.barred) == 0 {
-		return "", true
-	}
 	results, known := r.listFreshResults()
 	if !known {
 		return "", false
+	}
+	if len(r.Left)+len(r.barred)+len(results) == 0 {
+		return "", true
 	}
 	facts := disruption.Facts{CIB: r.in.CIB, Now: r.in.Now, Cluster: r.cluster, Replicas: results,
 		Baseline: disruption.Baseline{Accepted: r.accepted}}

@@ -8,6 +8,7 @@ import (
 	"mainstay/cib"
 	"mainstay/intent"
 	"mainstay/internal/pure/disruption"
+	"mainstay/internal/pure/forecast"
 	"mainstay/ops"
 	"mainstay/replicacheck"
 	"mainstay/status"
@@ -22,7 +23,7 @@ func (r *roller) noteMissedWrites() {
 		}
 		primaries := r.cluster.Active(top.ID, status.Promoted)
 		hadOne := slices.ContainsFunc(r.expected, func(s strength) bool { return s.resource == top.ID && s.promoted == 1 })
-		if hadOne && len(primaries) == 1 && primaries[0] != r.Node {
+		if hadOne && len(primaries) == 1 && primaries[0] != r.Node && !forecast.ComparesReplicas(top) {
 			r.barred = appendNew(slices.Clone(r.barred), top.ID)
 		}
 	}
@@ -67,4 +68,22 @@ func (r *roller) mayBeStale(rsc string) bool {
 	return !slices.ContainsFunc(r.cluster.Nodes, func(n status.Node) bool {
 		return n.Name != r.Node && n.Online && !n.Unclean && slices.Contains(working, n.Name)
 	})
+}
+
+// liftBars returns a step of its own if the role then returns to Node, and the present primary has to stop.
+func (r *roller) liftBars() (Step, bool) {
+	if len(r.barred) == 0 {
+		return Step{}, false
+	}
+	stops, err := HandoverEdits(r.in.CIB, r.errand.end(), r.in.Now, r.limit)
+	if err != nil {
+		return r.halt(err.Error()), true
+	}
+	if len(stops) == 0 {
+		return Step{}, false
+	}
+	r.Phase, r.Reason, r.barred = Starting, "", nil
+	s := r.record(2 * r.allowTime(append(r.errand.end(), stops...))) // a start follows
+	s.Edits = append(s.Edits, stops...)
+	return s, true
 }

@@ -100,6 +100,9 @@ func (r *roller) listActive(node string) []string {
 
 // advance begins the next node.
 func (r *roller) advance() Step {
+	if s, ok := r.liftBars(); ok {
+		return s
+	}
 	if r.Node != "" {
 		r.Done = append(slices.Clone(r.Done), r.Node)
 	}

@@ -272,16 +272,16 @@ func (a *app) clearCommand() *cobra.Command {
 					ids = append(ids, ban.ID())
 				}
 			}
-			if len(ids) > 0 && errand.HasPromotable(root, a.Now()) { // the promoted role may move back
+			if e, ok := errand.FindRoll(root); ok && node == "" && slices.Contains(e.Rolling.Resources, rsc) {
+				edits, ids = append(edits, e.RemoveEdits()...), append(ids, "the "+e.String())
+			}
+			if len(edits) > 0 && errand.HasPromotable(root, a.Now()) { // the promoted role may move back
 				if edits, err = a.admitMove(c.Context(), root, edits, ""); err != nil {
 					return err
 				}
 			}
 			for _, id := range ids {
 				a.Printf("removing %s\n", id)
-			}
-			if node == "" {
-				edits = append(edits, a.cancelRoll(root, rsc)...)
 			}
 			return a.Submit(c.Context(), edits)
 		},

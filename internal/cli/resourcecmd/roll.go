@@ -116,13 +116,3 @@ func (a *app) followRoll(ctx context.Context, begun *errand.Rolling) error {
 	_ = a.Edit(ctx, seen, last.RemoveEdits()) // otherwise the cluster removes the record shortly
 	return nil
 }
-
-// cancelRoll returns the edits that end a resource's rolling restart or dismiss its result.
-func (a *app) cancelRoll(root *cib.Elem, rsc string) []cib.Edit {
-	e, ok := errand.FindRoll(root)
-	if !ok || !slices.Contains(e.Rolling.Resources, rsc) {
-		return nil
-	}
-	a.Printf("removing the %s\n", e)
-	return e.RemoveEdits()
-}

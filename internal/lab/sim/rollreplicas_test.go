@@ -73,3 +73,12 @@ func failPrimaryDuringRoll(t *testing.T, fault Fault) {
 		t.Errorf("%s; db is %v on %s", r.Progress(), m.Agents.Role("db", replica), replica)
 	}
 }
+
+func TestRollChecksTheLastNode(t *testing.T) {
+	m := newMaintainer(t, 1)
+	m.requestRoll("dbs")
+	m.stale = m.awaitRoll(func(r *errand.Rolling) bool { return len(r.Left) == 0 }).Node
+	if r := m.awaitRoll((*errand.Rolling).Ended); r.Phase == errand.Finished {
+		t.Errorf("%s, although %s does not replicate", r.Progress(), m.stale)
+	}
+}
