@@ -148,7 +148,10 @@ func TestAdmitReturn(t *testing.T) {
 		"the primary has rebooted": {nodes: "n2", risk: true,
 			root: settle(t, lost, later, forecast.NodeReturn("n1"), forecast.Standby("n1"))},
 		"the primary first": {root: stopped, nodes: "n1"},
-		"both":              {root: stopped, nodes: "n1 n2"},
+		"both":              {root: stopped, nodes: "n1 n2", risk: true},
+		"stopped together":  {root: settle(t, drained, now, forecast.Standby("n1")), nodes: "n1 n2"},
+		"the replica is down": {root: settle(t, lost, later, forecast.NodeOff("n2"), forecast.Standby("n2")),
+			fenced: later, nodes: "n2", risk: true, force: true},
 	} {
 		state := &ops.State{Fencing: []ops.Fencing{{Node: "n1", Done: true, OK: true, Ended: c.fenced}}}
 		got := disruption.AdmitReturn(strings.Fields(c.nodes), disruption.Facts{CIB: c.root, Now: later, State: state})

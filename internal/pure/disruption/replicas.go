@@ -9,6 +9,7 @@ import (
 	"mainstay/cib"
 	"mainstay/cib/resolve"
 	"mainstay/intent"
+	"mainstay/internal/pure/forecast"
 	"mainstay/ops"
 	"mainstay/status"
 )
@@ -31,7 +32,8 @@ func (a *admission) checkReplicas() {
 			continue
 		case tolerated:
 			o.Problem += "; it could take over from " + a.step.Node
-			if a.step.Target == "" && len(a.Cluster.Active(r.Resource, status.Unpromoted)) > 1 {
+			if a.step.Target == "" && len(a.Cluster.Active(r.Resource, status.Unpromoted)) > 1 &&
+				!a.holdsElections(r.Resource) {
 				o.Remedy += fmt.Sprintf(`, or run "mainstay resource ban %s %s --promoted"`, r.Resource, r.Node)
 			}
 		case r.State == ops.ReplicaUnknown:
@@ -145,4 +147,11 @@ func (a *admission) readAttributes(node string) map[string]string {
 		}
 	}
 	return a.config.NodeAttributes(cib.New("node").With("id", node).With("uname", node).With("type", "remote"))
+}
+
+// holdsElections reports whether an agent compares the replicas' data itself, regardless of bans.
+func (a *admission) holdsElections(resource string) bool {
+	return slices.ContainsFunc(a.Cluster.Resources, func(r *status.Resource) bool {
+		return r.ID == resource && forecast.FindElector(r) != ""
+	})
 }

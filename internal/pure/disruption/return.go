@@ -30,7 +30,7 @@ func AdmitReturn(nodes []string, f Facts) []Risk {
 	for _, r := range a.Cluster.Resources {
 		config := a.config.Resource(r.ID)
 		if !r.Promotable || r.Disabled || config == nil || option.PromotedMax.Get(config.Meta()) > 1 ||
-			slices.ContainsFunc(a.Cluster.Active(r.ID, status.Promoted), a.isUp) {
+			a.holdsElections(r.ID) || slices.ContainsFunc(a.Cluster.Active(r.ID, status.Promoted), a.isUp) {
 			continue
 		}
 		risks = append(risks, a.checkReturn(r.ID, nodes)...)
@@ -56,21 +56,38 @@ func (a *admission) checkReturn(resource string, nodes []string) []Risk {
 			absent = append(absent, n.Name)
 		}
 	}
+	isNamed := func(node string) bool { return slices.Contains(nodes, node) && a.findNode(node).Standby }
+	if i := slices.IndexFunc(absent, isNamed); len(returning) == 0 && i >= 0 { // it returns when it boots
+		returning = []string{absent[i]}
+		absent = slices.Delete(absent, i, i+1)
+	}
 	newer := slices.DeleteFunc(absent, func(node string) bool { return !a.mayHaveRunSince(resource, node, stopped) })
+	if len(newer) == 0 { // the agent may choose any of the nodes that return together
+		returning, newer = a.splitByLastStop(resource, returning, stopped)
+	}
 	if len(returning) == 0 || len(newer) == 0 {
 		return nil
 	}
 	isDown := func(node string) bool { return !a.isUp(node) }
 	remedy := "bring " + strings.Join(newer, ", ") + " back first"
-	if !slices.ContainsFunc(newer, isDown) {
-		remedy += ", or with the same command"
-	}
 	return []Risk{{
 		Problem: fmt.Sprintf("the replica of %s on %s may have missed writes, which its promotion would lose",
 			resource, strings.Join(returning, ", ")),
 		Remedy:     remedy,
 		NeedsForce: slices.ContainsFunc(newer, isDown) && !slices.ContainsFunc(a.Cluster.Active(resource, ""), a.isUp),
 	}}
+}
+
+// splitByLastStop separates the nodes whose instances are known to have stopped before the latest one.
+func (a *admission) splitByLastStop(resource string, nodes []string, latest time.Time) (older, newer []string) {
+	for _, node := range nodes {
+		if ended := a.findLastStop(resource, node); !ended.IsZero() && latest.Sub(ended) > jointStop {
+			older = append(older, node)
+		} else {
+			newer = append(newer, node)
+		}
+	}
+	return older, newer
 }
 
 // mayHaveRunSince assumes the worst of a node that is down, unless its stop or fencing is on record.
