@@ -16,7 +16,8 @@ func testProcedures(t *testing.T, browser *chromium) {
 	ended := time.Now().Add(-time.Hour)
 	patch := ops.Procedure{ID: "p1", Kind: ops.ProcedurePatch, State: ops.ProgressFailed, User: "root", Started: ended.Add(-5 * time.Minute), Ended: &ended, Reboot: true,
 		Summary: "the command failed on node2", Steps: []ops.ProcedureStep{
-			{Kind: ops.StepPatch, State: ops.ProgressPassed, Node: "node3", Outage: new(ops.Millis(2500))},
+			{Kind: ops.StepPatch, State: ops.ProgressPassed, Node: "node3", Outage: new(ops.Millis(2500)),
+				Services: []string{"mail"}},
 			{Kind: ops.StepPatch, State: ops.ProgressFailed, Node: "node2", Detail: "exit code 100", LogFile: "/var/log/mainstay/patch.log", Output: "E: dpkg was interrupted"},
 		}}
 	var canceled atomic.Bool
@@ -39,6 +40,7 @@ func testProcedures(t *testing.T, browser *chromium) {
 	b := browser.open(t, s.link(t, "root", ops.ModeAll, ""), desk)
 	b.click("Drill, 1 of 3 steps done: switching front to node3")
 	b.see("Switch front to node2", "1.2 s", "Tested from node3", "Rolling maintenance: failed", "at most 2.5 s", "exit code 100")
+	b.see("completed", "Not tested by a client: mail")
 	b.gone("dpkg")
 	b.click("Command output")
 	b.see("E: dpkg was interrupted")

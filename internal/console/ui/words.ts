@@ -486,6 +486,7 @@ const english = {
     patch: (node: string, reboot: boolean) => `Patch ${reboot ? "and reboot " : ""}${node}`,
     switch: (services: string, node: string) => `Switch ${services} to ${node}`,
     fence: (node: string, devices: string) => `Fence ${node}${devices && " through " + devices}`,
+    completed: "completed", untested: (names: string) => `Not tested by a client: ${names}`,
     stops: (names: string) => `No other node can run: ${names}`,
     verified: (node: string, what: string) => `Tested from ${node}: ${what}`,
     logFile: (file: string, node: string) => `The full output is in ${file} on ${node}.`,

@@ -260,6 +260,7 @@ export default {
     patch: (node, reboot) => `${node} aktualisieren${reboot ? " und neu starten" : ""}`,
     switch: (services, node) => `${services} auf ${node} umschalten`,
     fence: (node, devices) => `Fencing von ${node}${devices && " über " + devices}`,
+    completed: "abgeschlossen", untested: (names) => `Von keinem Client geprüft: ${names}`,
     stops: (names) => `Ohne Ausweichknoten: ${names}`, verified: (node, what) => `Von ${node} aus geprüft: ${what}`,
     logFile: (file, node) => `Die vollständige Ausgabe steht in ${file} auf ${node}.`,
     atMost: (time) => `höchstens ${time}`, expected: (time) => `erwartet ${time}`,

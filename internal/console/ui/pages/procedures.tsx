@@ -5,7 +5,7 @@ import { useFetched, useTask } from "../fetched"
 import { ago, away, known, span } from "../format"
 import { Glyph, type Shape } from "../glyph"
 import { Line, Trouble } from "../planview"
-import { finishedSteps } from "../procedure"
+import { finishedSteps, isUntested, untestedResources } from "../procedure"
 import { conceal, hasSecrets, Reveal } from "../secrets"
 import { locked, now } from "../state"
 import { w } from "../words"
@@ -38,8 +38,8 @@ function Report({ p }: { p: Procedure }) {
   const took = span((known(p.ended) ? Date.parse(p.ended) : now.value) - Date.parse(p.started))
   return (
     <li class={p.state === "failed" ? "down" : ""}>
-      <Glyph of={shapes[p.state]} size={20} />
-      <h2>{t.kinds[p.kind]}: {t.states[p.state]}</h2>
+      <Glyph of={isUntested(p) ? "warn" : shapes[p.state]} size={20} />
+      <h2>{t.kinds[p.kind]}: {isUntested(p) ? t.completed : t.states[p.state]}</h2>
       <p>{conceal(p.summary)}<small>{t.started(p.user, ago(p.started, now.value), took)}</small></p>
       {p.state === "running" && (
         <>
@@ -58,15 +58,19 @@ function Report({ p }: { p: Procedure }) {
 }
 
 function Step({ s, reboot }: { s: ProcedureStep; reboot: boolean }) {
-  const t = w.procedures, output = s.output ?? ""
+  const t = w.procedures, output = s.output ?? "", untested = untestedResources(s).join(", ")
+  const isUnmeasured = !s.verified_from && Boolean(s.blocks?.length || s.stops?.length)
   const title = { patch: t.patch(s.node, reboot), switch: t.switch((s.services ?? []).join(", "), s.node), fence: t.fence(s.node, (s.devices ?? []).join(", ")) }[s.kind]
   return (
     <tr>
-      <td><Glyph of={shapes[s.state]} size={14} /> {t.states[s.state]}</td>
+      <td>
+        <Glyph of={untested ? "warn" : shapes[s.state]} size={14} /> {untested ? t.completed : t.states[s.state]}
+      </td>
       <td class="step">
         {title}
         {s.detail && <p>{conceal(s.detail)}</p>}
         {s.stops?.length ? <small>{t.stops(s.stops.join(", "))}</small> : null}
+        {untested && <small>{t.untested(untested)}</small>}
         {s.verified_from && <small>{t.verified(s.verified_from, conceal((s.verified ?? []).join(", ")))}</small>}
         {(output || s.log_file) && (
           <details>
@@ -78,7 +82,8 @@ function Step({ s, reboot }: { s: ProcedureStep; reboot: boolean }) {
         )}
       </td>
       <td class="number">
-        {s.outage_ms === null ? "–" : s.verified_from ? away(s.outage_ms / 1000) : t.atMost(away(s.outage_ms / 1000))}
+        {s.outage_ms === null || isUnmeasured ? "–"
+          : s.verified_from ? away(s.outage_ms / 1000) : t.atMost(away(s.outage_ms / 1000))}
         {s.expected_outage_ms > 0 && <small>{t.expected(away(s.expected_outage_ms / 1000))}</small>}
       </td>
     </tr>
