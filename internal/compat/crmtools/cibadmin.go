@@ -22,6 +22,7 @@ type cibOptions struct {
 	action string // the last command option given, one of cibCommands
 
 	text, file, scope, xpath, marking               string
+	unknownScope                                    string // that is ignored
 	vocabulary                                      string // of an empty document
 	pipe, allowCreate, noChildren, nodePath, forced bool
 }
@@ -100,7 +101,7 @@ func (o *cibOptions) dropUnknownScope(env *face.Env) {
 	known := append([]string{"", "all", "cib", "crm_config", "nodes", "rsc_defaults", "op_defaults"}, without...)
 	if (o.action == "modify" || o.action == "replace") && !slices.Contains(append(known, "status"), o.scope) {
 		env.WarnTolerated("ignoring the unknown section %q", o.scope)
-		o.scope = ""
+		o.scope, o.unknownScope = "", o.scope
 	}
 }
 
@@ -216,6 +217,9 @@ func (o *cibOptions) change(ctx context.Context, f *flags) error {
 		}
 		e.Elem = elem
 		switch {
+		case o.unknownScope != "" && op == cib.OpReplace && (elem.Name() == "cib" || elem.Name() == "configuration"):
+			return ops.Problemf(ops.NotFound,
+				"unknown section %q; correct --scope, or omit it to replace the whole configuration", o.unknownScope)
 		case op == cib.OpUpdate && elem.Name() == o.scope: // a section need not be there
 			e.Op = cib.OpModify
 		case op == cib.OpCreate && elem.Name() == "cib": // of which there is one
