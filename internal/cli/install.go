@@ -2,6 +2,7 @@ package cli
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 
@@ -30,7 +31,7 @@ func installToolsCommand() *cobra.Command {
 			if err := os.MkdirAll(args[0], 0o755); err != nil {
 				return &face.Failure{Code: face.CantCreate, Err: err}
 			}
-			if _, err := toollink.Link(args[0], program, false, shellNames()); err != nil {
+			if _, err := toollink.Link(args[0], program, false, listMissingShells(args[0])); err != nil {
 				return err
 			}
 			return toollink.Install(args[0], program, force, slices.Concat(crmtools.Names(), compatibleToolNames(), crmtools.DaemonNames()))
@@ -39,6 +40,15 @@ func installToolsCommand() *cobra.Command {
 	c.Flags().BoolVar(&force, "force", false, "replace existing files that belong to other programs")
 	c.Flags().StringVar(&program, "program", "", "target of the links (default: the path of this program)")
 	return c
+}
+
+// listMissingShells returns the shells whose links in dir would not hide the originals.
+func listMissingShells(dir string) []string {
+	isSearched := slices.Contains(filepath.SplitList(os.Getenv("PATH")), filepath.Clean(dir))
+	return slices.DeleteFunc(shellNames(), func(name string) bool {
+		found, err := exec.LookPath(name)
+		return isSearched && err == nil && found != filepath.Join(dir, name)
+	})
 }
 
 // installAgentsCommand links the names of the agents to this program.
