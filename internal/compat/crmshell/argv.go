@@ -19,7 +19,10 @@ func (s *Shell) readCommand(args []string) (words []string, line string) {
 	}
 	for _, a := range args {
 		// The value may be a password, so the warning does not show it.
-		name, value, _ := strings.Cut(a, "=")
+		name, value, isPair := strings.Cut(a, "=")
+		if !isPair {
+			name, value = "an argument", a
+		}
 		if !slices.Contains(words, a) && strings.ContainsAny(strings.Trim(value, `"'`), `"'\`) {
 			s.WarnTolerated("as in crmsh, quotes and backslashes in the value of %s are interpreted", name)
 		}
