@@ -75,7 +75,9 @@ func (s *shell) simulateMove(id, node string, constraint cib.Edit) error {
 		return fmt.Errorf("Moving resource '%s' affects resources: %s", id, quote(others))
 	}
 	cleared, err := unpin(moving)
-	if err != nil || s.opt.has("force") {
+	// A clone's instance starts again on the node that it has left, and its agent decides on the roles.
+	isClone := slices.Contains([]string{"clone", "master"}, s.exact(id).Elem.Name())
+	if err != nil || s.opt.has("force") || isClone && !s.opt.has("strict") {
 		return err
 	}
 	moved, err := predictor.PredictState(moving)

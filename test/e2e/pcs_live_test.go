@@ -58,6 +58,10 @@ func TestPcsLive(t *testing.T) {
 	pcs("status query resource db exists", "False\nexit 2")
 	g.run(t, "node2", "sh", "-c", "! ls /run/stopped-too-early /run/db.state /run/disk.state 2>/dev/null | grep .")
 
+	pcs("resource create hana ocf:pacemaker:Stateful promotable --wait=120", "exit 0")
+	pcs("resource move hana-clone", "exit 0")
+	pcs("resource delete hana", "exit 0")
+
 	pcs("resource create homeless ocf:pacemaker:Dummy --disabled --wait=120", "exit 0")
 	pcs("constraint location homeless rule score=-INFINITY 'defined #uname'", "exit 0")
 	pcs("resource enable homeless --wait=120", "did not start")
