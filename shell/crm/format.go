@@ -59,6 +59,8 @@ func nameOf(e *cib.Elem) string {
 		return e.Get("uname")
 	case "fencing-topology":
 		return "fencing_topology"
+	case "rsc_defaults", "op_defaults": // see defaultsOf
+		return e.Child("meta_attributes").ID()
 	}
 	return e.ID()
 }

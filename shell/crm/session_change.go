@@ -185,11 +185,16 @@ func (s *Session) find(name string) *cib.Place {
 		return nil
 	}
 	for _, p := range places {
-		if _, ok := xmlKinds[p.Elem.Name()]; ok && nameOf(p.Elem) == name {
+		if _, ok := xmlKinds[p.Elem.Name()]; (ok || s.isDefaults(p.Elem)) && nameOf(p.Elem) == name {
 			return p
 		}
 	}
 	return nil
+}
+
+func (s *Session) isDefaults(set *cib.Elem) bool {
+	conf := s.work.Child("configuration")
+	return slices.Contains(slices.Concat(conf.Child("rsc_defaults").Kids(), conf.Child("op_defaults").Kids()), set)
 }
 
 // setIn sets an attribute below an object, nil if it is not there.
