@@ -199,10 +199,21 @@ func (g *ordeal) play(t *testing.T, script chaos.Script, hasTime func() bool) {
 		if err != nil {
 			return
 		}
+		if g.setup.Workload.Mount != "" { // the agents of replicated databases react to a stall themselves
+			g.checkHarmlessStall(t, i)
+		}
 	}
 	if err := g.await(3*time.Minute, g.checkNoAlarms); err != nil {
 		t.Errorf("lasting alarm: %v", err)
 	}
+}
+
+// checkHarmlessStall requires that a stall of an idle member causes no transition. A quarter of the
+// tolerance is left for the time that this process needs to end the stall.
+func (g *ordeal) checkHarmlessStall(t *testing.T, round int) {
+	rng := rand.New(rand.NewPCG(uint64(round), 0))
+	length := time.Duration(rng.Int64N(int64(g.look(t).Node.StallTolerance * 3 / 4)))
+	g.stall(t, g.listMembers()[rng.IntN(g.setup.Cluster.Members)], rng.IntN(2) == 0, length)
 }
 
 // report saves the timeline of every round, because a failure may have its cause in an earlier one.
