@@ -82,12 +82,11 @@ func (r *Service) Receive(key []byte) {
 }
 
 func (r *Service) store(key []byte) error {
-	ctx, cancel := r.Bus.WithTimeout(context.Background(), shareTimeout)
-	defer cancel()
 	if len(key) == 0 {
 		if err := r.Host.DeletePrevious(); err != nil {
 			return err
 		}
+		ctx, cancel := r.Bus.WithTimeout(context.Background(), shareTimeout)
 		cancel() // nothing depends on the remote nodes' confirmation
 		r.Host.Share(ctx)
 		return nil
@@ -95,6 +94,8 @@ func (r *Service) store(key []byte) error {
 	if err := r.Host.Store(Apply(r.Host.InUse(), key)); err != nil {
 		return err
 	}
+	ctx, cancel := r.Bus.WithTimeout(context.Background(), shareTimeout)
+	defer cancel()
 	if without := r.Host.Share(ctx); len(without) > 0 {
 		r.Bus.Log.Error("remote nodes did not receive the new authentication key; "+
 			"copy it to them, or they will be unable to reconnect", "nodes", without)
