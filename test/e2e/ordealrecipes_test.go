@@ -185,9 +185,11 @@ func (g *ordeal) startWorkload(t *testing.T) {
 	g.load(t, strings.NewReplacer("node1 node2 node3", strings.Join(g.listMembers(), " "),
 		"$service", g.setup.Workload.Service).Replace(text))
 	g.sh(t, "node1", "cibsecret stash worker passwd")
-	if g.setup.Cluster.Remotes > 0 { // release 0.1.0 sends secrets only to members
+	if g.setup.Cluster.Remotes > 0 && *ordealPackage != "" { // release 0.1.0 sends secrets only to members
 		g.sh(t, "node1", "tar -cf /srv/san/secrets /var/lib/pacemaker/lrm/secrets")
 		g.sh(t, "node4", "tar -xf /srv/san/secrets")
+	}
+	if g.setup.Cluster.Remotes > 0 {
 		g.sh(t, "node1", "mainstay wait; mainstay resource cleanup")
 		g.cluster(t, recoveryLimit, "the stack to run remotely", func(s *ops.Status) bool {
 			return place(s, "worker") == "node4"

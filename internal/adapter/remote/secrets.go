@@ -8,14 +8,24 @@ import (
 	"mainstay/internal/adapter/secret"
 )
 
-// A remote node receives only the secret parameters of the resources that are probed or run on it.
+// A remote node receives only the secret parameters of the resources that may run on it.
 // They accompany each operation. Changes follow by themselves, for the monitors that recur there.
 
 // secretFeed selects the secrets for one link.
 type secretFeed struct {
 	mu        sync.Mutex
 	current   secret.Snapshot
-	resources map[string]bool // that have had an operation on the node
+	resources map[string]bool // that have had an operation on the node; true if this member has it run there
+}
+
+// permits does not rely on a probe, which every resource gets, or on the history that the node reports.
+func (f *secretFeed) permits(s secret.Secret, node string) bool {
+	isPlaced, isKnown := f.resources[s.Resource]
+	return isPlaced || isKnown && (s.Gone || f.current.MayRun(s.Resource, node))
+}
+
+func (f *secretFeed) note(resource string, isPlaced bool) {
+	f.resources[resource] = f.resources[resource] || isPlaced
 }
 
 // SetSecrets sets the secrets of all present and future connections.
@@ -43,30 +53,30 @@ func (x *link) resumeSecrets(history *cib.Elem) {
 	x.secrets.mu.Lock()
 	defer x.secrets.mu.Unlock()
 	for r := range history.Child("lrm_resources").Named("lrm_resource") {
-		x.secrets.resources[secret.Base(r.ID())] = true
+		x.secrets.note(secret.Base(r.ID()), false)
 	}
 	x.sendSecrets(slices.Clone(x.secrets.current.InUse))
 }
 
 // sendSecrets modifies list. The caller holds the feed's lock.
 func (x *link) sendSecrets(list []secret.Secret) {
-	list = slices.DeleteFunc(list, func(s secret.Secret) bool { return !x.secrets.resources[s.Resource] })
+	list = slices.DeleteFunc(list, func(s secret.Secret) bool { return !x.secrets.permits(s, x.node) })
 	if len(list) > 0 {
 		x.session.say(order{Secrets: list})
 	}
 }
 
 // attach adds to an operation the secrets that its parameters refer to.
-func (f *secretFeed) attach(o order) order {
+func (f *secretFeed) attach(o order, node string) order {
 	if o.Order == nil {
 		return o
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	resource, names := secret.Base(o.Order.Rsc), secret.Of(o.Order.Params)
-	f.resources[resource] = true
+	f.note(resource, o.Order.Op == "start" || o.Order.Op == "migrate_from")
 	for _, s := range f.current.All {
-		if s.Resource == resource && slices.Contains(names, s.Parameter) {
+		if s.Resource == resource && slices.Contains(names, s.Parameter) && f.permits(s, node) {
 			o.Secrets = append(o.Secrets, s)
 		}
 	}

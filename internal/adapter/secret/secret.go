@@ -47,6 +47,8 @@ type Snapshot struct {
 	All     []Secret
 	InUse   []Secret // those that the CIB refers to
 	Deleted []Secret // by this change
+	// MayRun reports whether the configuration allows a resource on a remote node.
+	MayRun func(resource, node string) bool
 }
 
 // IsNewer reports whether a secret should replace the stored one.

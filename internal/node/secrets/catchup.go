@@ -1,11 +1,13 @@
 package secrets
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
 
 	"mainstay/cib"
+	"mainstay/cib/resolve"
 	"mainstay/engine"
 	"mainstay/internal/adapter/secret"
 	"mainstay/internal/node/platform"
@@ -58,10 +60,19 @@ func (k *Replicator) readAll() []secret.Secret {
 
 // forward passes this node's secrets on to its remote nodes. It runs on the work queue.
 func (k *Replicator) forward(received []secret.Secret) {
-	s := secret.Snapshot{All: k.readAll()}
+	s := secret.Snapshot{All: k.readAll(), MayRun: k.mayRun}
 	s.InUse = listReferences(k.bus.State().CIB).filter(s.All)
 	s.Deleted = slices.DeleteFunc(slices.Clone(received), func(x secret.Secret) bool { return !x.Gone })
 	k.toRemotes(s)
+}
+
+func (k *Replicator) mayRun(resource, node string) bool {
+	root := k.bus.State().CIB
+	config := resolve.New(root, k.bus.Now())
+	r := config.Resource(resource)
+	entry := cmp.Or(root.Path("configuration", "nodes").ChildID("node", node),
+		cib.New("node").With("id", node).With("uname", node).With("type", "remote"))
+	return r != nil && r.Elem().Get("class") != "stonith" && r.AllowedOn(config.NodeAttributes(entry))
 }
 
 // name identifies a secret.
