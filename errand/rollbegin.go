@@ -30,6 +30,8 @@ type RollPlan struct {
 	Restarted []string
 	// Blocked are the databases that lack a synchronous standby while a node restarts.
 	Blocked []string
+	// Demoted are the clones whose only primary restarts.
+	Demoted []string
 }
 
 // PlanRoll prepares the rolling restart of top-level resources. Each stop and start may take
@@ -66,6 +68,9 @@ func PlanRollWithReplicas(root *cib.Elem, resources []string, now time.Time, lim
 	}
 	for _, rsc := range affected {
 		r.expected = append(r.expected, measure(c, rsc))
+		if on := c.Active(rsc, status.Promoted); len(on) == 1 && slices.Contains(r.Left, on[0]) {
+			p.Demoted = append(p.Demoted, rsc)
+		}
 	}
 	p.admit(facts)
 	if p.isRefused() {

@@ -7,6 +7,7 @@ import (
 	"mainstay/cib"
 	"mainstay/errand"
 	"mainstay/internal/api/client"
+	"mainstay/internal/face"
 	"mainstay/internal/face/session"
 	"mainstay/internal/pure/disruption"
 	"mainstay/internal/pure/forecast"
@@ -24,6 +25,11 @@ func (a *app) admitMove(ctx context.Context, root *cib.Elem, edits []cib.Edit, t
 		outcome, err := forecast.After(root, a.Now(), forecast.Edits(edits))
 		if err != nil {
 			return nil, err
+		}
+		risks := disruption.AdmitUnban(outcome.CIB, disruption.Facts{CIB: root, Now: a.Now()})
+		if len(risks) > 0 && !a.Force {
+			return nil, face.Failf(face.Unsafe, "%s\n  remedy: %s, or accept the loss with --force",
+				risks[0].Problem, risks[0].Remedy)
 		}
 		steps = append(steps, listSwitches(outcome.Plans[0].Status, outcome.Status, target)...)
 	}

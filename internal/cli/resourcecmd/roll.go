@@ -73,6 +73,9 @@ func (a *app) reportObstacles(plan *errand.RollPlan, force bool) error {
 	for _, o := range plan.Obstacles {
 		a.Errorf("warning: %s\n", o.Problem)
 	}
+	for _, rsc := range plan.Demoted {
+		a.Errorf("warning: the clients of %s are interrupted while its primary restarts\n", rsc)
+	}
 	for _, rsc := range plan.Blocked {
 		a.Errorf("warning: commits of %s block while its synchronous standby restarts\n", rsc)
 	}

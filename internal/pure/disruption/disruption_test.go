@@ -182,3 +182,13 @@ func TestForcedRollNeverPromotesKnownFault(t *testing.T) {
 		expect(t, disruption.Step{Kind: disruption.Roll, Node: "n1"}, facts, want)
 	}
 }
+
+func TestAdmitUnban(t *testing.T) {
+	banned := start(t, "location pair dbs -inf: n3\nlocation stale dbs role=Promoted -inf: n2")
+	for root, want := range map[*cib.Elem]int{banned: 0, settle(t, banned, now, forecast.NodeOff("n1")): 1} {
+		next, err := cib.Apply(root, []cib.Edit{{Op: cib.OpDelete, XPath: "//rsc_location[@id='stale']"}})
+		if got := disruption.AdmitUnban(next, disruption.Facts{CIB: root, Now: now}); err != nil || len(got) != want {
+			t.Errorf("got %+v and %v, want %d risks", got, err, want)
+		}
+	}
+}

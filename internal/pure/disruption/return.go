@@ -1,7 +1,6 @@
 package disruption
 
 import (
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -71,8 +70,7 @@ func (a *admission) checkReturn(resource string, nodes []string) []Risk {
 	isDown := func(node string) bool { return !a.isUp(node) }
 	remedy := "bring " + strings.Join(newer, ", ") + " back first"
 	return []Risk{{
-		Problem: fmt.Sprintf("the replica of %s on %s may have missed writes, which its promotion would lose",
-			resource, strings.Join(returning, ", ")),
+		Problem:    describeMissedWrites(resource, returning),
 		Remedy:     remedy,
 		NeedsForce: slices.ContainsFunc(newer, isDown) && !slices.ContainsFunc(a.Cluster.Active(resource, ""), a.isUp),
 	}}
