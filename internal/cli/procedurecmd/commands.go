@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mainstay/internal/cli/command"
+	"mainstay/internal/face"
 	"mainstay/internal/face/session"
 	"mainstay/ops"
 	"mainstay/procedure"
@@ -84,6 +85,12 @@ func (a *app) complete(c *cobra.Command, o *options, timeout time.Duration) *cob
 	f.BoolVar(&o.wait, "wait", true, "show the progress until the end; with --wait=false, return once it has started")
 	f.DurationVar(&o.timeout, "timeout", timeout, "maximum time for each phase of a step, such as a move or a reboot")
 	f.StringVarP(&o.format, "output", "o", "text", "output format: text or json")
+	c.PreRunE = func(*cobra.Command, []string) error { // an unset shell variable must not select everything
+		if f.Changed("node") && len(o.request.Nodes) == 0 || f.Changed("resource") && len(o.request.Resources) == 0 {
+			return face.Failf(face.Usage, "--node or --resource is empty\n  remedy: give a name, or omit the option")
+		}
+		return nil
+	}
 	c.AddCommand(a.statusCommand(o.request.Kind), a.cancelCommand(o.request.Kind))
 	return c
 }
