@@ -108,8 +108,8 @@ func listClusterWarnings() []record {
 		{JournalLost, ":NODE", "The node's daemon has just restarted [without its operation " +
 			"journal](operations.md#journal-lost)."},
 		{commandRunning, ":NODE", "The command of an earlier [patch](drill.md) is still running."},
-		{DrillFailed, ":NODE", "A [drill](drill.md) failed there. The recovery stays unknown until that step " +
-			"passes."},
+		{DrillFailed, ":NODE", "A [drill](drill.md) failed there, or a service that a patch moved there did not " +
+			"answer. The recovery stays unknown until that step passes."},
 		{DeviceOldKey, "", "`mainstay cluster rekey` has replaced the key; run `mainstay witness join` again."},
 		{DeviceOddNodes, "", "The nodes have an odd number of votes, so the device adds no fault tolerance, and" +
 			" reduces it while unreachable."},
@@ -127,7 +127,7 @@ func listNodeWarnings() []record {
 	return []record{
 		{AgentMissing, ":NODE:AGENT", "The agent is not installed, or a fence agent would not fence with these " +
 			"parameters."},
-		{UnitMissing, ":NODE:UNIT", "The systemd unit is missing or masked."},
+		{UnitMissing, ":NODE:UNIT", "The systemd unit is missing, masked or invalid."},
 		{SecretMissing, ":NODE:RESOURCE:PARAMETER", "A secret is missing or damaged."},
 		{UnitEnabled, ":NODE:UNIT", "A [managed unit](#units-that-systemd-starts) is also enabled to start at " +
 			"boot."},

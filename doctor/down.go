@@ -11,6 +11,7 @@ import (
 	"mainstay/cib/option"
 	"mainstay/cib/resolve"
 	"mainstay/graph"
+	"mainstay/internal/pure/ownership"
 	"mainstay/sched"
 	"mainstay/status"
 )
@@ -149,7 +150,8 @@ func (d *diagnosis) standingBy() map[string]bool {
 		}
 	}
 	for c := range d.in.CIB.Path("configuration", "constraints").Named("rsc_location") {
-		if !strings.HasPrefix(c.ID(), "cli-") && hasDateRule(c) {
+		barsReplica := strings.HasPrefix(c.ID(), ownership.ProcedureID+"-ban.")
+		if !strings.HasPrefix(c.ID(), "cli-") && !barsReplica && hasDateRule(c) {
 			for _, id := range d.config.Expand(c.Get("rsc")) {
 				mark(id)
 			}

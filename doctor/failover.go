@@ -157,7 +157,11 @@ func (d *diagnosis) checkDrill() {
 		if intent.Node(d.state.CIB, s.Node) == nil || slices.ContainsFunc(s.Devices, isDeleted) || s.Kind == ops.StepSwitch && slices.ContainsFunc(s.Services, isDeleted) {
 			continue // no drill could repeat the step
 		}
-		d.report(DrillFailed, s.Node, fmt.Sprintf("the latest drill failed on %s: %s", s.Node, s.Detail),
+		summary := fmt.Sprintf("the latest drill failed on %s: %s", s.Node, s.Detail)
+		if s.Unserved != nil {
+			summary = "after a planned move, " + s.Detail
+		}
+		d.report(DrillFailed, s.Node, summary,
 			"A real failover may fail in the same way.", `Correct the cause, and repeat "mainstay drill".`)
 	}
 }

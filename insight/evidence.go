@@ -139,6 +139,9 @@ func (p *predictor) evidenceOf(a activation) ops.Evidence {
 	// A resource can start and pass its monitor, and yet not answer its clients.
 	for _, s := range p.facts().FailedDrills {
 		if s.Kind == ops.StepSwitch && s.Node == a.node && slices.ContainsFunc(s.Services, func(id string) bool { return p.before.Holds(id, a.primitive) }) {
+			if s.Unserved != nil {
+				return unknown("it did not serve its clients on " + a.node)
+			}
 			return unknown("the latest drill failed on " + a.node)
 		}
 	}

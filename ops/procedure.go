@@ -105,12 +105,14 @@ type ProcedureStep struct {
 
 	Served []ServedResource `json:"served,omitempty" doc:"resources that served a client after they had moved"`
 
+	Unserved *ServedResource `json:"unserved,omitempty" doc:"resource that did not serve a client on its new node"`
+
 	Detail  string `json:"detail,omitempty" doc:"reason why the step failed or is skipped, or what it did not test"`
 	LogFile string `json:"log_file,omitempty" doc:"file on the node that has the command's output"`
 	Output  string `json:"output,omitempty" doc:"end of that file, if the step failed and the user may change the cluster"`
 }
 
-// ServedResource says that a client probe of a top-level resource succeeded after it had moved to a node.
+// ServedResource says where and when a client probe tested a top-level resource after it had moved to a node.
 type ServedResource struct {
 	Resource string    `json:"resource"`
 	Node     string    `json:"node"`

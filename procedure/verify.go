@@ -120,7 +120,7 @@ func (v verification) qualify(p probe, nodes []string, seen map[string]Result) b
 			writable = writable && r.Writable
 			continue
 		case isRequired:
-			m.fail(fmt.Sprintf("%s fails on %s before anything has moved: %s", p.Name, node, r.Failure))
+			m.fail(fmt.Sprintf("%s fails on %s %s: %s", p.Name, node, beforeMove, r.Failure))
 		case r.Unserved:
 			v.Unserved = appendNew(v.Unserved, p.service)
 			return true
@@ -204,6 +204,7 @@ func (v verification) continueWatch() ([]probe, map[string]Result, bool) {
 // observation is what the probes have seen since the current phase began.
 type observation struct {
 	waiting, failure string // why not all of them have succeeded
+	failed           string // the resource of that failure
 	served           []probe
 	outage           time.Duration
 	hasGap           bool // a probe was left out, or its node has restarted, so the outage is unknown
@@ -224,6 +225,7 @@ func (v verification) observe(isDrained bool) (o observation, ok bool) {
 		case watch.Error != "":
 			o.waiting = node + " does not respond: " + watch.Error
 		case !r.Up && !r.Pending && r.Down > lossTolerance && m.isOverdue(answerGrace):
+			o.failed = cmp.Or(o.failed, p.host)
 			o.failure = cmp.Or(o.failure, fmt.Sprintf("%s fails from %s: %s", p.Name, node, r.Failure))
 		case !r.Up || r.Age > m.elapsed() || !r.Writable && slices.Contains(v.Writable, p.Name):
 			o.waiting = p.Name + " does not answer yet"
@@ -249,13 +251,23 @@ func (v verification) awaitService(isDrained bool, fail func(why string)) (obser
 	switch {
 	case !ok:
 	case o.failure != "":
-		fail(o.failure)
+		fail(v.recordUnserved(o.failed) + o.failure)
 	case o.waiting != "":
 		v.m.wait(o.waiting)
 	default:
 		return o, true
 	}
 	return o, false
+}
+
+// recordUnserved names the node on which a service has failed its clients, unless the step does.
+func (v verification) recordUnserved(id string) (text string) {
+	s, node := v.m.report(), v.m.findService(id).node
+	if node == "" || v.Origins[id] == "" || s.Kind == ops.StepSwitch && !v.m.isFinishing() {
+		return ""
+	}
+	s.Unserved = &ops.ServedResource{Resource: id, Node: node, At: v.m.Now}
+	return id + " did not work on " + node + ": "
 }
 
 // recordOutage leaves the duration of the move in the report, unless clients were watched throughout.

@@ -62,7 +62,11 @@ func TestUnreachableServiceMovesBack(t *testing.T) {
 		m := newModel(t, "")
 		m.deaf = map[string]bool{"n3": true, "n1": last != "n1", "n2": last != "n2"}
 		m.start(onNodes(update, "n3", last))
-		m.expect(m.finish(nil), ops.ProgressFailed, id+" runs on "+last)
+		r := m.finish(nil)
+		m.expect(r, ops.ProgressFailed, "did not work on n3", id+" runs on "+last)
+		if failed := UpdateFailures(nil, r.Procedure); len(failed) != 1 || failed[0].Node != "n3" {
+			t.Errorf("%s: doctor would get %+v", id, failed)
+		}
 		if m.runs[last] > 0 || m.place[id] != last {
 			t.Errorf("%s: commands %v, places %v", id, m.runs, m.place)
 		}
@@ -135,7 +139,11 @@ func TestFailingProbeStopsAPatchBeforeTheDrain(t *testing.T) {
 	q := onNodes(update, "n2")
 	q.Probes, m.deaf = map[string]string{"web": "check"}, map[string]bool{"n2": true}
 	m.start(q)
-	if m.expect(m.finish(nil), ops.ProgressFailed, "before anything has moved"); len(m.moves) > 0 {
+	ended := m.finish(nil)
+	if failed := UpdateFailures(nil, ended.Procedure); len(failed) > 0 {
+		t.Errorf("the probe's failure counts against %s, which was never tried", failed[0].Node)
+	}
+	if m.expect(ended, ops.ProgressFailed, "before anything has moved"); len(m.moves) > 0 {
 		t.Errorf("moves: %v", m.moves)
 	}
 }

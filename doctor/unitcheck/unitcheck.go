@@ -33,6 +33,7 @@ type Claim struct {
 type Unit struct {
 	Name     string // the primary one, even if an alias was looked up
 	Loaded   bool   // it is installed, valid and not masked
+	Invalid  bool   // systemd rejects its files
 	Active   bool
 	Enabled  bool
 	Starts   []Dependency
@@ -108,6 +109,9 @@ func (t *target) checkState() []ops.ResourceProblem {
 }
 
 func (g *graph) checkDependencies(t *target) (out []ops.ResourceProblem) {
+	if t.Invalid && !t.rival {
+		return []ops.ResourceProblem{t.problem(ops.UnitMissing, "has a setting that systemd rejects", "")}
+	}
 	if !t.Loaded {
 		return nil
 	}

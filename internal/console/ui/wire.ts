@@ -69,6 +69,7 @@ export interface ProcedureStep {
   untested?: string[] | null
   blocks?: string[] | null
   served?: ServedResource[] | null
+  unserved?: ServedResource | null
   detail?: string
   log_file?: string
   output?: string

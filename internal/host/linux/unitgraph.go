@@ -54,6 +54,7 @@ func describeUnit(properties map[string]any) unitcheck.Unit {
 	text := func(name string) string { s, _ := properties[name].(string); return s }
 	list := func(name string) []string { s, _ := properties[name].([]string); return s }
 	u := unitcheck.Unit{Name: text("Id"), Loaded: text("LoadState") == "loaded",
+		Invalid: text("LoadState") == "bad-setting" || text("LoadState") == "error",
 		Enabled: text("UnitFileState") == "enabled" || strings.HasPrefix(text("SourcePath"), "/etc/init.d/") && slices.Contains(list("WantedBy"), "multi-user.target"),
 		Active:  running(dbus.UnitStatus{ActiveState: text("ActiveState")}),
 		StopsBy: slices.Concat(list("PartOf"), list("BindsTo"), list("Requires"), list("StopPropagatedFrom"))}

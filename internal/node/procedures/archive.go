@@ -34,7 +34,7 @@ func (a *archive) save(p ops.Procedure) error {
 	if err == nil {
 		err = a.files.WriteFile(a.path(p.Kind), text)
 	}
-	if err == nil && p.Kind == ops.ProcedureDrill {
+	if err == nil {
 		err = a.saveFailures(p)
 	}
 	if err == nil {
