@@ -245,7 +245,7 @@ func (x *link) pass(in lrm.Input, tell func(any)) {
 			x.untold = nil
 		}
 	}
-	x.session.say(x.secrets.attach(wrap(in), x.node))
+	x.session.say(x.secrets.attach(wrap(in)))
 }
 
 // start connects, as long as the operation may take, and then keeps the connection.

@@ -8,24 +8,24 @@ import (
 	"mainstay/internal/adapter/secret"
 )
 
-// A remote node receives only the secret parameters of the resources that may run on it.
+// A remote node receives only the secret parameters of the resources that are probed or run on it.
 // They accompany each operation. Changes follow by themselves, for the monitors that recur there.
 
 // secretFeed selects the secrets for one link.
 type secretFeed struct {
 	mu        sync.Mutex
 	current   secret.Snapshot
-	resources map[string]bool // that have had an operation on the node; true if this member has it run there
+	resources map[string]bool // that have had an operation on the node; true if this member has ordered one
 }
 
-// permits does not rely on a probe, which every resource gets, or on the history that the node reports.
+// permits does not rely on the history that the node reports.
 func (f *secretFeed) permits(s secret.Secret, node string) bool {
-	isPlaced, isKnown := f.resources[s.Resource]
-	return isPlaced || isKnown && (s.Gone || f.current.MayRun(s.Resource, node))
+	isOrdered, isKnown := f.resources[s.Resource]
+	return isOrdered || isKnown && (s.Gone || f.current.MayRun(s.Resource, node))
 }
 
-func (f *secretFeed) note(resource string, isPlaced bool) {
-	f.resources[resource] = f.resources[resource] || isPlaced
+func (f *secretFeed) note(resource string, isOrdered bool) {
+	f.resources[resource] = f.resources[resource] || isOrdered
 }
 
 // SetSecrets sets the secrets of all present and future connections.
@@ -67,16 +67,16 @@ func (x *link) sendSecrets(list []secret.Secret) {
 }
 
 // attach adds to an operation the secrets that its parameters refer to.
-func (f *secretFeed) attach(o order, node string) order {
+func (f *secretFeed) attach(o order) order {
 	if o.Order == nil {
 		return o
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	resource, names := secret.Base(o.Order.Rsc), secret.Of(o.Order.Params)
-	f.note(resource, o.Order.Op == "start" || o.Order.Op == "migrate_from")
+	f.note(resource, true)
 	for _, s := range f.current.All {
-		if s.Resource == resource && slices.Contains(names, s.Parameter) && f.permits(s, node) {
+		if s.Resource == resource && slices.Contains(names, s.Parameter) {
 			o.Secrets = append(o.Secrets, s)
 		}
 	}
