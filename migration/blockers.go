@@ -115,7 +115,7 @@ func leaseFindings(r *resolve.Resource) []Finding {
 		return nil
 	}
 	return []Finding{{Subject: r.ID,
-		Text:   "no monitor runs during the migration, so a primary that has a write lease may stop accepting writes",
+		Text: "no monitor runs during the migration, so a primary that has a write lease may stop accepting writes",
 		Remedy: "lengthen the lease: raise the monitor's timeout, or " + w.LeaseParam + " if it is set;" +
 			" changing that parameter restarts the resource"}}
 }
