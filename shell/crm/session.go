@@ -240,7 +240,12 @@ func (s *Session) Edited(e EditText, text string) Reply {
 			text += "\ndelete " + name
 		}
 	}
-	return s.Loaded(text, Update)
+	reply := s.Loaded(text, Update)
+	if !cib.HasErrors(reply.Problems) {
+		shown, _ := Parse(e.Text) // Format wrote it
+		s.work = dropRemovedOptions(s.work, shown, sts)
+	}
+	return reply
 }
 
 // Committed notes what the cluster has after a commit.
