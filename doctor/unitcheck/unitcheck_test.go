@@ -118,7 +118,8 @@ func TestOwnDataHasNoRival(t *testing.T) {
 
 func TestInvalidUnitPreventsStart(t *testing.T) {
 	lookUp := func(name string) (Unit, error) { return Unit{Name: name, Invalid: true}, nil }
-	if got := Check([]Claim{{Resource: "web", Unit: "nginx.service"}}, lookUp); len(got) != 1 || !got[0].PreventsStart() {
+	claims := []Claim{{Resource: "web", Agent: agent.Name{Class: "systemd", Type: "nginx"}}}
+	if got := Check(claims, lookUp); len(got) != 1 || !got[0].PreventsStart() {
 		t.Errorf("got %+v", got)
 	}
 }

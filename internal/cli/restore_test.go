@@ -128,6 +128,7 @@ location cli-prefer-old old inf: node1`)
 	expectLine(t, env, "crm resource clear db", face.OK)
 	expectLine(t, env, "resource clear db node2", face.OK)
 	wantConstraints("mainstay-unsynced-db-on-node1")
-	expectLine(t, env, "resource clear pg", face.OK)
+	expectLine(t, env, "resource clear pg", face.Unsafe, "bring node2 back")
+	expectLine(t, env, "resource clear pg --force", face.OK)
 	wantConstraints("")
 }
