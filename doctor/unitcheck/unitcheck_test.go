@@ -118,7 +118,7 @@ func TestOwnDataHasNoRival(t *testing.T) {
 
 func TestInvalidUnitPreventsStart(t *testing.T) {
 	lookUp := func(name string) (Unit, error) { return Unit{Name: name, Invalid: true}, nil }
-	claims := []Claim{{Resource: "web", Agent: agent.Name{Class: "systemd", Type: "nginx"}}}
+	claims := []Claim{{Resource: "web", Units: []string{"nginx.service"}}}
 	if got := Check(claims, lookUp); len(got) != 1 || !got[0].PreventsStart() {
 		t.Errorf("got %+v", got)
 	}

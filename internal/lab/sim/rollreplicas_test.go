@@ -76,6 +76,7 @@ func failPrimaryDuringRoll(t *testing.T, fault Fault) {
 
 func TestRollChecksTheLastNode(t *testing.T) {
 	m := newMaintainer(t, 1)
+	m.Agents.Break("db", "demote", "", OpFault{Times: 1, Slow: 2 * time.Second})
 	m.requestRoll("dbs")
 	m.stale = m.awaitRoll(func(r *errand.Rolling) bool { return len(r.Left) == 0 }).Node
 	if r := m.awaitRoll((*errand.Rolling).Ended); r.Phase == errand.Finished {
