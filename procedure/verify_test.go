@@ -63,8 +63,10 @@ func TestUnreachableServiceMovesBack(t *testing.T) {
 		m.deaf = map[string]bool{"n3": true, "n1": last != "n1", "n2": last != "n2"}
 		m.start(onNodes(update, "n3", last))
 		r := m.finish(nil)
-		m.expect(r, ops.ProgressFailed, "did not work on n3", id+" runs on "+last)
-		if failed := UpdateFailures(nil, r.Procedure); len(failed) != 1 || failed[0].Node != "n3" {
+		deaf := map[string]string{"web": "n3", "db-clone": "n2"}[id]
+		m.expect(r, ops.ProgressFailed, "did not work on "+deaf)
+		m.expect(r, ops.ProgressFailed, id+" runs on "+last)
+		if failed := UpdateFailures(nil, r.Procedure); len(failed) != 1 || failed[0].Node != deaf {
 			t.Errorf("%s: doctor would get %+v", id, failed)
 		}
 		if m.runs[last] > 0 || m.place[id] != last {
