@@ -29,7 +29,8 @@ func Corrections(root *cib.Elem) replica.Update { return listCorrections(root, r
 
 // listCorrections takes the CIB as it is stored, and with what only this DC knows.
 func listCorrections(stored, known *cib.Elem) replica.Update {
-	return replica.Update{Attributes: append(vanished(stored), lateJoiners(stored)...),
+	attributes := slices.Concat(vanished(stored), lateJoiners(stored), listInterruptedDrains(known))
+	return replica.Update{Attributes: attributes,
 		Erasures: slices.Concat(recovered(known), findSuperseded(known), reduceLeftBehind(known))}
 }
 

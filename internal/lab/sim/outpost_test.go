@@ -89,6 +89,30 @@ func TestRemoteNodeLeaves(t *testing.T) {
 	}
 }
 
+func TestRemoteNodeLeavesWhileItsMemberFails(t *testing.T) {
+	for _, fault := range []Fault{{Kind: Dead}, {Kind: Freeze}, {Kind: DaemonKill}} {
+		t.Run(string(fault.Kind), func(t *testing.T) {
+			f := newFarm(t)
+			f.Agents.Break("app", "stop", "far1", OpFault{Times: 1, Slow: 5 * time.Second})
+			f.Inject(Fault{Kind: Shutdown, Node: "far1"})
+			f.until("far1", "stop")
+			fault.Node = "n1"
+			if f.Inject(fault); fault.Kind == DaemonKill {
+				f.Repair(fault)
+			}
+			f.wait(time.Minute)
+			for _, x := range f.Fencings(0) {
+				if x.Target != "n1" {
+					t.Errorf("%s was fenced", x.Target)
+				}
+			}
+			if f.wantAt("n1", "n2", "n3", "far2"); f.Machine("far1").Powered() {
+				t.Error("it has not shut down")
+			}
+		})
+	}
+}
+
 // In maintenance nothing is drained, and the executor does not wait for that. It is no failure.
 func TestRemoteNodeLeavesInMaintenance(t *testing.T) {
 	f := newFarm(t)
