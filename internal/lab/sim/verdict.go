@@ -136,6 +136,10 @@ func (s *site) findShortfalls() []string {
 			usable = append(usable, m.Name)
 		}
 	}
+	canConnect := func(n status.Node) bool { return n.Kind == status.Member && slices.Contains(usable, n.Name) }
+	if !slices.ContainsFunc(shown.Nodes, canConnect) { // a remote node needs a member for its connection
+		return out
+	}
 	return append(out, s.findMissing(usable)...)
 }
 
