@@ -122,7 +122,7 @@ func TestStackIsCorosyncOnceAllNodesAreUpgraded(t *testing.T) {
 	check("in a new cluster", "corosync", 1, 2)
 	w.nodes[3].r.cfg.Features = 12
 	check("with an older member", "mainstay", 1, 2, 3)
-	check("while it is away", "mainstay", 1, 2)
+	check("while it is offline", "mainstay", 1, 2)
 	w.nodes[3].r.cfg.Features = Features
 	check("after its upgrade", "corosync", 1, 2, 3)
 	check("after it has left again", "corosync", 1, 2)

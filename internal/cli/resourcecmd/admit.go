@@ -31,6 +31,11 @@ func (a *app) admitMove(ctx context.Context, root *cib.Elem, edits []cib.Edit, t
 			return nil, face.Failf(face.Unsafe, "%s\n  remedy: %s, or accept the loss with --force",
 				risks[0].Problem, risks[0].Remedy)
 		}
+		for _, r := range disruption.AdmitBan(outcome.CIB, disruption.Facts{CIB: root, Now: a.Now()}) {
+			if err := a.Warn(ctx, r.Problem+"\n  remedy: "+r.Remedy); err != nil {
+				return nil, err
+			}
+		}
 		steps = append(steps, listSwitches(outcome.Plans[0].Status, outcome.Status, target)...)
 	}
 	if err := a.WarnOfSteps(ctx, root, steps...); err != nil {

@@ -94,7 +94,7 @@ func (p *program) Go(work func()) {
 // AfterFunc implements platform.Runtime.
 func (p *program) AfterFunc(d time.Duration, work func()) { p.after(d, func() { p.Go(work) }) }
 
-// after follows the machine's clock, which can stand still.
+// after follows the machine's clock, which can stall.
 func (p *program) after(d time.Duration, do func()) {
 	due := p.machine.Now() + d
 	p.machine.after(max(d, 0), func() {

@@ -192,3 +192,13 @@ func TestAdmitUnban(t *testing.T) {
 		}
 	}
 }
+
+func TestAdmitBan(t *testing.T) {
+	const sql = "primitive sql ocf:heartbeat:mariadb\nclone sqls sql meta promotable=true\n"
+	for ban, want := range map[string]int{"sqls role=Promoted": 1, "sqls": 0, "dbs role=Promoted": 0} {
+		next := start(t, sql+"location no "+ban+" -inf: n2")
+		if got := disruption.AdmitBan(next, disruption.Facts{CIB: start(t, sql), Now: now}); len(got) != want {
+			t.Errorf("%s: got %+v, want %d risks", ban, got, want)
+		}
+	}
+}

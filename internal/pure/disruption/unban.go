@@ -10,7 +10,7 @@ import (
 )
 
 // AdmitUnban lists the risks of a new configuration that lets banned replicas be promoted while their
-// primary is away. A procedure leaves such a ban on a replica that has missed writes.
+// primary is down. A procedure leaves such a ban on a replica that has missed writes.
 func AdmitUnban(next *cib.Elem, f Facts) (risks []Risk) {
 	a := newAdmission(Step{}, f)
 	after := newAdmission(Step{}, Facts{CIB: next, Now: f.Now, Cluster: a.Cluster})
@@ -31,6 +31,23 @@ func AdmitUnban(next *cib.Elem, f Facts) (risks []Risk) {
 		if len(freed) > 0 && len(absent) > 0 {
 			risks = append(risks, Risk{Problem: describeMissedWrites(r.ID, freed), NeedsForce: true,
 				Remedy: "bring " + strings.Join(absent, ", ") + " back first"})
+		}
+	}
+	return risks
+}
+
+// AdmitBan lists the risks of a new configuration that bans a running instance from promotion, although its
+// agent may elect it.
+func AdmitBan(next *cib.Elem, f Facts) (risks []Risk) {
+	a, after := newAdmission(Step{}, f), newAdmission(Step{}, Facts{CIB: next, Now: f.Now})
+	for _, r := range after.Cluster.Resources {
+		for _, node := range after.Cluster.Active(r.ID, "") {
+			if a.holdsElections(r.ID) && !r.Orphan && after.isBarred(r.ID, node) && !a.isBarred(r.ID, node) {
+				risks = append(risks, Risk{
+					Problem: fmt.Sprintf("the agent of %s may elect %s despite the ban, leaving no primary", r.ID, node),
+					Remedy:  "ban the whole resource from that node, without --promoted",
+				})
+			}
 		}
 	}
 	return risks
