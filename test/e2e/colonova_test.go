@@ -7,7 +7,6 @@ import (
 	"net"
 	"net/http"
 	"regexp"
-	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -16,6 +15,7 @@ import (
 	"github.com/vishvananda/netns"
 
 	"mainstay/colo"
+	"mainstay/internal/host/sandbox"
 	"mainstay/internal/ra/nova/novatest"
 )
 
@@ -27,19 +27,16 @@ func (g *rig) serveIn(t *testing.T, node, address string, h http.Handler) {
 		t.Fatal(err)
 	}
 	var l net.Listener
-	made := make(chan error)
-	go func() {
-		runtime.LockOSThread() // the thread ends with the goroutine
-		space, err := netns.GetFromPid(health.PID)
-		if err == nil {
+	sandbox.OnDisposableThread(func() {
+		var space netns.NsHandle
+		if space, err = netns.GetFromPid(health.PID); err == nil {
 			err = errors.Join(netns.Set(space), space.Close())
 		}
 		if err == nil {
 			l, err = net.Listen("tcp", address)
 		}
-		made <- err
-	}()
-	if err := <-made; err != nil {
+	})
+	if err != nil {
 		t.Fatal(err)
 	}
 	server := &http.Server{Handler: h}

@@ -4,10 +4,11 @@ package e2e
 
 import (
 	"os"
-	"runtime"
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"mainstay/internal/host/sandbox"
 )
 
 // delay is a cable in a network namespace on which every frame takes a while. Its ends are
@@ -26,12 +27,9 @@ type frame struct {
 // newDelay makes a cable; it is up when its devices are.
 func newDelay(space string, by time.Duration) (*delay, error) {
 	d := &delay{names: [2]string{"far-a", "far-b"}}
-	done := make(chan error)
-	go func() {
-		runtime.LockOSThread() // never unlocked: the thread ends with the goroutine
-		done <- d.open(space)
-	}()
-	if err := <-done; err != nil {
+	var err error
+	sandbox.OnDisposableThread(func() { err = d.open(space) })
+	if err != nil {
 		d.close()
 		return nil, err
 	}

@@ -3,9 +3,10 @@ package playground
 import (
 	"fmt"
 	"os"
-	"runtime"
 
 	"golang.org/x/sys/unix"
+
+	"mainstay/internal/host/sandbox"
 )
 
 // space is a network namespace that lives as long as this process has it open.
@@ -56,13 +57,9 @@ func (n space) do(f func() error) error {
 
 // onOwnThread runs f on a thread of its own that ends afterwards, since what f does
 // to the thread cannot be undone.
-func onOwnThread(f func() error) error {
-	done := make(chan error, 1)
-	go func() {
-		runtime.LockOSThread() // never unlocked: the thread ends with the goroutine
-		done <- f()
-	}()
-	return <-done
+func onOwnThread(f func() error) (err error) {
+	sandbox.OnDisposableThread(func() { err = f() })
+	return err
 }
 
 // explain says in the user's words why the kernel refuses.

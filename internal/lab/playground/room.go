@@ -137,6 +137,9 @@ func (r *Room) rack() error {
 		m := &machine{number: i, name: p.Name, plan: p, hub: r.hub, group: newGroup(groupName(r.base.dir, p.Name))}
 		m.left = func(reboot bool) { r.shutDown(m, reboot) }
 		r.machines = append(r.machines, m)
+		if r.opts.Systemd && !r.opts.Machines && m.group.dir == "" { // the nodes would share their units' groups
+			return fmt.Errorf("create a control group for %s: nodes with systemd need a writable cgroup2 mount", p.Name)
+		}
 	}
 	return r.rackCeph(lower)
 }
