@@ -28,6 +28,7 @@ func (r *Record) judgeClaims() (violations []string) {
 	for _, a := range r.Actions {
 		for _, refute := range []func(Action) string{
 			refuteResult, r.refuteStorage, r.refutePlacement, r.refuteService, r.refuteLimitedEffect,
+			r.refuteOutage, r.refuteLatestReport,
 		} {
 			if text := refute(a); text != "" {
 				violations = append(violations,
