@@ -26,8 +26,17 @@ func (p *program) Open(path string) (io.ReadCloser, error) {
 // ReadFile implements platform.Files.
 func (p *program) ReadFile(path string) ([]byte, error) { return p.machine.Read(path) }
 
+// configDir is on the file system of confFile, which the faults of the state disk spare.
+const configDir = "etc"
+
 // WriteFile implements platform.Files.
-func (p *program) WriteFile(path string, data []byte) error { return p.machine.Save(path, data) }
+func (p *program) WriteFile(path string, data []byte) error {
+	if strings.HasPrefix(path, configDir+"/") {
+		p.machine.disk.files[path] = data
+		return nil
+	}
+	return p.machine.Save(path, data)
+}
 
 // WriteUnsynced implements platform.Files.
 func (p *program) WriteUnsynced(path string, data []byte) error { return p.machine.Save(path, data) }

@@ -29,14 +29,11 @@ func (s *site) operate(steps []Step) {
 		}
 	}
 	s.Run(max(s.Now, s.faultsUntil))
-	gone, wasFull := s.named(s.lasting.Node), s.lasting.Kind == DiskFull
+	gone := s.named(s.lasting.Node)
 	if s.lasting = (Fault{}); gone != nil {
 		gone.dead, gone.disk.fault = s.removed[gone], diskWell
 	}
 	s.tidyUp()
-	if wasFull { // a node that could not record a reload does not pass its file on; see package confsync
-		s.perform(action{name: "reload cluster.conf", run: (*site).reloadFile}, gone)
-	}
 }
 
 func (s *site) hasRecentFault() bool {

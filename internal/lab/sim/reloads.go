@@ -24,15 +24,12 @@ func (s *nodeServices) file() []byte { return slices.Clone(s.machine.disk.files[
 func (s *nodeServices) startReloads() {
 	m := s.machine
 	s.syncer = confsync.Open(confsync.Config{Bus: s.bus, Text: s.file(), Log: s.bus.Log, Queue: s.queue.Add,
-		Nodes:    func() int { return len(s.list.conf.Nodes) },
-		ReadFile: func() ([]byte, time.Time, error) { return s.file(), time.Time{}, nil },
-		Validate: func(text []byte) error { return s.checkFile(text, true) },
+		Nodes:     func() int { return len(s.list.conf.Nodes) },
+		ConfigDir: func() string { return configDir },
+		ReadFile:  func() ([]byte, time.Time, error) { return s.file(), time.Time{}, nil },
+		Validate:  func(text []byte) error { return s.checkFile(text, true) },
 		Propose: func(u confsync.Update) {
-			s.onLoop(func() {
-				if s.syncer.Accept(u) {
-					s.list.adopt(s.loop, u.Text)
-				}
-			})
+			s.onLoop(func() { s.syncer.Accept(u, func() { s.list.adopt(s.loop, u.Text) }) })
 		}})
 	s.links = linkcheck.New(linkcheck.Config{Bus: s.bus, Name: s.nameOf, Resolve: s.resolveLinks,
 		Addresses: func() ([]net.Addr, error) { return nil, nil }, // none besides those in use

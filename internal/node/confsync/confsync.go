@@ -7,12 +7,9 @@
 package confsync
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"log/slog"
-	"path/filepath"
 	"sync"
 	"time"
 
@@ -20,9 +17,6 @@ import (
 	"mainstay/internal/node/bus"
 	"mainstay/member"
 )
-
-// lineageFile is in the state directory. It is optional.
-const lineageFile = "config-lineage.json"
 
 // Config is what a Syncer needs from the daemon.
 type Config struct {
@@ -33,11 +27,13 @@ type Config struct {
 	Bus      *bus.Bus
 	Queue    func(work func()) // runs disk work in order, after the pending writes of the file
 	Nodes    func() int        // counts the configured nodes
+	// ConfigDir returns the directory of the file. It may block.
+	ConfigDir func() string
 	// ReadFile returns the file on disk and when it was modified.
 	ReadFile func() ([]byte, time.Time, error)
 	// Validate returns why this node could not use a file. It may block.
 	Validate func(text []byte) error
-	// Propose passes an update to the event loop, which applies it if Accept agrees.
+	// Propose passes an update to the event loop, which calls Accept.
 	Propose func(Update)
 }
 
@@ -52,6 +48,7 @@ type Update struct {
 type Syncer struct {
 	cfg   Config
 	topic *bus.Topic[message]
+	store lineageStore
 
 	mu       sync.Mutex
 	text     []byte
@@ -78,15 +75,14 @@ func Open(cfg Config) *Syncer {
 	s := &Syncer{cfg: cfg, text: cfg.Text, digest: digestOf(cfg.Text), digests: map[member.NodeID]string{}}
 	s.topic = bus.Open(cfg.Bus, topicName, s.handle)
 	cfg.Bus.Follow(s.follow)
-	saved, err := cfg.Bus.ReadFile(filepath.Join(cfg.StateDir, lineageFile))
-	if err == nil {
-		err = json.Unmarshal(saved, &s.lineage)
-	}
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		cfg.Log.Warn("cannot read the history of the configuration file; starting a new one", "error", err)
-	}
-	if err != nil || len(s.lineage) == 0 {
+	s.store.Config = cfg
+	switch saved, isSpare := s.store.load(); {
+	case len(saved) == 0:
 		s.setLineage(lineage{{Digest: s.digest}})
+	case isSpare:
+		s.setLineage(saved)
+	default:
+		s.lineage = saved
 	}
 	return s
 }
@@ -95,16 +91,7 @@ func (s *Syncer) edited() bool { return s.digest != s.lineage.head().Digest }
 
 func (s *Syncer) setLineage(l lineage) {
 	s.lineage = l
-	s.cfg.Queue(func() {
-		text, err := json.Marshal(l)
-		if err == nil {
-			//wait: the queue runs this on another goroutine
-			err = s.cfg.Bus.WriteFile(filepath.Join(s.cfg.StateDir, lineageFile), text)
-		}
-		if err != nil {
-			s.cfg.Log.Warn("cannot save the history of the configuration file", "error", err)
-		}
-	})
+	s.store.save(l)
 }
 
 func (s *Syncer) send(m message) {
@@ -173,10 +160,7 @@ func (s *Syncer) allAgree() bool {
 func (s *Syncer) consider(u Update) {
 	invalid := s.cfg.Validate([]byte(u.Text))
 	s.cfg.Queue(func() {
-		s.mu.Lock()
-		outdated := s.lineage.head() != u.replaces
-		s.mu.Unlock()
-		if outdated { // several members make the same offer
+		if s.isOutdated(u) { // several members make the same offer
 			return
 		}
 		if err := errors.Join(invalid, s.checkUntouched(u)); err != nil {
@@ -200,15 +184,21 @@ func (s *Syncer) checkUntouched(u Update) error {
 	return nil
 }
 
-// Accept reports whether an update is still current, and if so records it. The caller then applies it.
-func (s *Syncer) Accept(u Update) bool {
+func (s *Syncer) isOutdated(u Update) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.lineage.head() != u.replaces {
-		return false
+	return s.lineage.head() != u.replaces
+}
+
+// Accept applies and records an update if it is still current. apply must write the file, or queue that.
+func (s *Syncer) Accept(u Update, apply func()) {
+	if s.isOutdated(u) {
+		return
 	}
+	apply()
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	s.text, s.digest = []byte(u.Text), u.lineage.head().Digest
 	s.setLineage(u.lineage)
 	s.send(message{}) // another member may have a newer one still
-	return true
 }

@@ -3,6 +3,7 @@ package confsync
 import (
 	"errors"
 	"log/slog"
+	"os"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -16,6 +17,7 @@ import (
 type testNode struct {
 	*Syncer
 	dir, disk string
+	configDir string
 	modified  time.Time
 	invalid   error
 }
@@ -31,7 +33,7 @@ type testCluster struct {
 func newTestCluster(t *testing.T) *testCluster {
 	c := &testCluster{nodes: map[member.NodeID]*testNode{}, events: make(chan func(), 1000)}
 	for id := range member.NodeID(3) {
-		c.nodes[id+1] = &testNode{dir: t.TempDir(), disk: "v1"}
+		c.nodes[id+1] = &testNode{dir: t.TempDir(), configDir: t.TempDir(), disk: "v1"}
 		c.restart(id + 1)
 	}
 	c.form(1, 2, 3)
@@ -42,13 +44,10 @@ func (c *testCluster) restart(id member.NodeID) {
 	n := c.nodes[id]
 	n.Syncer = Open(Config{StateDir: n.dir, Text: []byte(n.disk), Log: slog.New(slog.DiscardHandler),
 		Nodes: func() int { return 3 }, Queue: func(work func()) { c.events <- work },
-		ReadFile: func() ([]byte, time.Time, error) { return []byte(n.disk), n.modified, nil },
-		Validate: func([]byte) error { return n.invalid },
-		Propose: func(u Update) {
-			if n.Accept(u) {
-				n.disk = u.Text
-			}
-		},
+		ReadFile:  func() ([]byte, time.Time, error) { return []byte(n.disk), n.modified, nil },
+		Validate:  func([]byte) error { return n.invalid },
+		ConfigDir: func() string { return n.configDir },
+		Propose:   func(u Update) { n.Accept(u, func() { n.disk = u.Text }) },
 		Bus: bustest.NewBus(id, func(payload []byte) {
 			c.events <- func() {
 				for _, to := range c.members {
@@ -91,6 +90,19 @@ func (c *testCluster) editAndRestart(id member.NodeID, text string) {
 	c.restart(id)
 }
 
+// hide makes writes to directories fail.
+func hide(t *testing.T, dirs ...string) (restore func()) {
+	rename := func(from, to string) {
+		for _, dir := range dirs {
+			if err := os.Rename(dir+from, dir+to); err != nil {
+				t.Error(err)
+			}
+		}
+	}
+	rename("", ".hidden")
+	return func() { rename(".hidden", "") }
+}
+
 func TestCatchUp(t *testing.T) {
 	all, majority := []member.NodeID{1, 2, 3}, []member.NodeID{1, 2}
 	for _, x := range []struct {
@@ -120,6 +132,28 @@ func TestCatchUp(t *testing.T) {
 		{"reloaded without quorum", func(c *testCluster) { c.reload([]member.NodeID{3}, "alone") }, "v1 v1 alone"},
 		{"reloaded on both sides", func(c *testCluster) { c.reload([]member.NodeID{3}, "alone"); c.reload(majority, "v2", "v3") }, "v3 v3 alone"},
 		{"no history, and written later", func(c *testCluster) { c.reload(majority, "v2"); c.nodes[3].modified = time.Now().Add(time.Hour) }, "v2 v2 v1"},
+		{"reloaded with full state disks", func(c *testCluster) {
+			restore := hide(t, c.nodes[1].dir, c.nodes[2].dir)
+			c.reload(majority, "v2")
+			restore()
+			c.restart(1)
+			c.restart(2)
+		}, "v2 v2 v2"},
+		{"recorded when there was room again", func(c *testCluster) {
+			restore := hide(t, c.nodes[1].dir, c.nodes[1].configDir)
+			c.reload(majority, "v2")
+			restore()
+			<-time.After(2 * retryInterval)
+			c.settle()
+			c.restart(1)
+			c.editAndRestart(2, "mine")
+		}, "v2 mine v2"},
+		{"could not write the file", func(c *testCluster) {
+			c.reload(majority, "v2")
+			c.nodes[3].Reloaded([]byte("v2"))
+			c.settle()
+			c.restart(3)
+		}, "v2 v2 v2"},
 		{"unusable here", func(c *testCluster) { c.reload(majority, "v2"); c.nodes[3].invalid = errors.New("no key") }, "v2 v2 v1"},
 	} {
 		t.Run(x.name, func(t *testing.T) {

@@ -271,8 +271,9 @@ func (c *reloader) mayStart(next *conf.Config) (node.Hosts, error) {
 func (c *reloader) newSyncer(file configFile) *confsync.Syncer {
 	return confsync.Open(confsync.Config{StateDir: c.config.StateDir, Text: file.text, Log: c.config.Log,
 		Bus: c.bus, Queue: c.queue.Add, Passive: engine.OnCorosync(file.conf),
-		Nodes:   func() int { return len(c.file.Load().conf.Nodes) },
-		Propose: func(u confsync.Update) { c.host.Inject(node.Result{Value: u}) },
+		Nodes:     func() int { return len(c.file.Load().conf.Nodes) },
+		ConfigDir: func() string { return filepath.Dir(c.config.configPath()) },
+		Propose:   func(u confsync.Update) { c.host.Inject(node.Result{Value: u}) },
 		ReadFile: func() ([]byte, time.Time, error) {
 			info, err := os.Stat(c.config.configPath())
 			if err != nil {
@@ -295,8 +296,8 @@ func (c *reloader) newSyncer(file configFile) *confsync.Syncer {
 
 // catchUp applies a file that this node missed. It runs on the event loop.
 func (c *reloader) catchUp(loop *node.Loop, u confsync.Update) {
-	if c.syncer.Accept(u) {
+	c.syncer.Accept(u, func() {
 		c.config.Log.Info("adopting the configuration file that was reloaded while this node was offline", "event", "config")
 		c.reconfigured(loop, u.Text)
-	}
+	})
 }
