@@ -35,7 +35,7 @@ func (l *Links) SetSecrets(s secret.Snapshot) {
 	for _, x := range l.links { //order: each has its own
 		x.setSecrets(s)
 	}
-	l.secrets, l.secrets.Deleted = s, nil
+	l.secrets, l.secrets.Forced = s, nil
 }
 
 // SetSecrets is Links.SetSecrets.
@@ -45,7 +45,7 @@ func (x *link) setSecrets(s secret.Snapshot) {
 	x.secrets.mu.Lock()
 	defer x.secrets.mu.Unlock()
 	x.secrets.current = s
-	x.sendSecrets(slices.Concat(s.Deleted, s.InUse))
+	x.sendSecrets(slices.Concat(s.Forced, s.InUse))
 }
 
 // resumeSecrets sends what may have changed while the node was not connected to this member.
@@ -83,10 +83,10 @@ func (f *secretFeed) attach(o order) order {
 	return o
 }
 
-// StoreSecrets stores what a member has sent, unless this node has a newer value. It may block.
+// StoreSecrets stores what a member has sent, if it is newer or forced. It may block.
 func (s *Server) StoreSecrets(list []secret.Secret) {
 	for _, x := range list {
-		if !secret.IsNewer(s.cfg.Secrets, x) {
+		if !x.Force && !secret.IsNewer(s.cfg.Secrets, x) {
 			continue
 		}
 		if err := s.cfg.Secrets.Put(x); err != nil {

@@ -44,9 +44,9 @@ type ReadWriter interface {
 
 // Snapshot is a member's secrets after a change.
 type Snapshot struct {
-	All     []Secret
-	InUse   []Secret // those that the CIB refers to
-	Deleted []Secret // by this change
+	All    []Secret
+	InUse  []Secret // those that the CIB refers to
+	Forced []Secret // set, synchronized or deleted by the command that made this change
 	// MayRun reports whether the configuration allows a resource on a remote node.
 	MayRun func(resource, node string) bool
 }
@@ -64,7 +64,15 @@ type Secret struct {
 	Value     []byte    `json:",omitempty"`
 	Gone      bool      `json:",omitempty"` // it is to be deleted
 	Changed   time.Time // orders the values that nodes have; the same on all
+	// Force has a remote node replace its value even if that seems newer.
+	Force bool `json:",omitempty"`
 }
+
+// Name identifies a secret.
+type Name struct{ Resource, Parameter string }
+
+// Name returns the secret's identity.
+func (x Secret) Name() Name { return Name{x.Resource, x.Parameter} }
 
 // The ways in which a secret can be unusable.
 var (

@@ -43,7 +43,8 @@ func (w *World) addOutpost(name, maker string, bootTime time.Duration) *outpost 
 
 // serve makes the executor.
 func (o *outpost) serve(m *Machine, sameBoot bool) (Daemon, error) {
-	files := secretFiles{m.daemonProgram()}
+	daemon := m.daemonProgram()
+	files := &secret.Retrying{Disk: secretFiles{daemon}, AfterFunc: daemon.AfterFunc}
 	s := remote.NewServer(remote.ServerConfig{Host: m, Parallel: 4,
 		Runner: runner.Config{Exists: m.Exists, Secrets: files}, Secrets: files,
 		Watchdog: o.guarded, Records: o, Restarted: sameBoot, Boot: fmt.Sprint(m.boots), Log: slog.New(&storyHandler{m.world, m.Name, m.world.log})})

@@ -28,6 +28,7 @@ import (
 	"mainstay/internal/api/apiserver"
 	"mainstay/internal/host/linux"
 	"mainstay/internal/node/background"
+	"mainstay/internal/node/platform"
 	"mainstay/internal/node/sbdwatch"
 )
 
@@ -89,11 +90,13 @@ func RunRemote(ctx context.Context, cfg RemoteConfig) error {
 	agents := runner.Config{Exists: m.Exists, Inherited: ReadAgentEnvironment(cfg.Log, nil), Env: []string{mark, "MAINSTAY_SOCKET=" + cfg.Socket},
 		ToolDir: installTools(cfg.RunDir, cfg.Log, slices.Concat(cfg.Tools.Pacemaker, cfg.Tools.AgentsOnly, cfg.Tools.Corosync))}
 	checks := newRemoteChecks(cfg, agents, m.Fork)
+	secrets := &secret.Retrying{Disk: secret.Store{Dir: secret.Dir}, AfterFunc: platform.Real{}.AfterFunc}
+	agents.Secrets = secrets
 	s := remote.NewServer(remote.ServerConfig{
 		Restarted: restarted && boot == remoteBoot, Begun: func() error { return rememberBoot(cfg.StateDir, remoteBoot) },
 		Arming: arming(watch.InitialState()),
 		Handle: handleRemoteRequests(newTaskExecutor(cfg.StateDir, "", "mainstay-remote.service", m.Fork), checks),
-		Keys:   keys, TakeKeys: cfg.takeKeys, Secrets: secret.Store{Dir: secret.Dir},
+		Keys:   keys, TakeKeys: cfg.takeKeys, Secrets: secrets,
 		Host: m, Parallel: 2 * runtime.NumCPU(), Log: cfg.Log, Watchdog: cfg.Watchdog != "",
 		Records: remote.File(filepath.Join(cfg.RunDir, remoteRecordsFile)), Boot: lifeOf("/proc"),
 		Runner: agents, Operating: checks.Operating, Stepped: cfg.raisePriority(),

@@ -13,8 +13,8 @@ import (
 	"mainstay/internal/node/platform"
 )
 
-// catchUpTimeout is how long an operation waits for secrets that this node may have missed. The
-// wait must leave it most of its timeout, even if a member stalls.
+// catchUpTimeout is how long an operation waits for secrets that this node may have missed. All
+// members wait, because none can tell who has the newest. The operation's timeout begins afterwards.
 const catchUpTimeout = 3 * time.Second
 
 // catchUp fetches newer secrets in each membership with new daemons. The DC's offer alone would come
@@ -59,10 +59,15 @@ func (k *Replicator) readAll() []secret.Secret {
 }
 
 // forward passes this node's secrets on to its remote nodes. It runs on the work queue.
-func (k *Replicator) forward(received []secret.Secret) {
+func (k *Replicator) forward(received parcel) {
 	s := secret.Snapshot{All: k.readAll(), MayRun: k.mayRun}
-	s.InUse = listReferences(k.bus.State().CIB).filter(s.All)
-	s.Deleted = slices.DeleteFunc(slices.Clone(received), func(x secret.Secret) bool { return !x.Gone })
+	used := listReferences(k.bus.State().CIB)
+	s.InUse = used.filter(s.All)
+	for _, x := range received.Secrets {
+		if x.Force = !received.Newer; x.Gone || x.Force && used[x.Name()] {
+			s.Forced = append(s.Forced, x)
+		}
+	}
 	k.toRemotes(s)
 }
 
@@ -75,13 +80,8 @@ func (k *Replicator) mayRun(resource, node string) bool {
 	return r != nil && r.Elem().Get("class") != "stonith" && r.AllowedOn(config.NodeAttributes(entry))
 }
 
-// name identifies a secret.
-type name struct{ resource, parameter string }
-
-func nameOf(x secret.Secret) name { return name{x.Resource, x.Parameter} }
-
 // references are the secrets that a CIB refers to.
-type references map[name]bool
+type references map[secret.Name]bool
 
 func listReferences(root *cib.Elem) references {
 	found := references{}
@@ -89,7 +89,7 @@ func listReferences(root *cib.Elem) references {
 		for set := range e.Named("instance_attributes") {
 			for nv := range set.Named("nvpair") {
 				if nv.Get("value") == secret.Mark {
-					found[name{e.ID(), nv.Get("name")}] = true
+					found[secret.Name{Resource: e.ID(), Parameter: nv.Get("name")}] = true
 				}
 			}
 		}
@@ -99,5 +99,5 @@ func listReferences(root *cib.Elem) references {
 }
 
 func (r references) filter(list []secret.Secret) []secret.Secret {
-	return slices.DeleteFunc(slices.Clone(list), func(x secret.Secret) bool { return !r[nameOf(x)] })
+	return slices.DeleteFunc(slices.Clone(list), func(x secret.Secret) bool { return !r[x.Name()] })
 }

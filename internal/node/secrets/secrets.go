@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -27,11 +28,12 @@ type Replicator struct {
 
 	bus   *bus.Bus
 	topic *bus.Topic[parcel]
-	store *retryingStore
+	store *secret.Retrying
 	work  workqueue.Queue // parcels reach the disk in the agreed order
 
 	toRemotes func(secret.Snapshot)
 	caughtUp  atomic.Pointer[platform.Signal] // closed when the latest catchUp has ended
+	writes    sync.Map                        // its keys are the *pendingWrite of this node
 	arrivals  bus.Arrivals                    // belongs to the event loop
 }
 
@@ -39,9 +41,9 @@ type Replicator struct {
 func New(b *bus.Bus, disk secret.ReadWriter, toRemotes func(secret.Snapshot)) *Replicator {
 	k := &Replicator{bus: b, toRemotes: toRemotes, work: workqueue.Queue{Runtime: b}}
 	k.Encrypted = func() bool { return true }
-	k.store = &retryingStore{disk: disk,
-		later: func(work func()) { b.AfterFunc(retryInterval, func() { k.work.Add(work) }) }}
-	k.work.Add(func() { k.forward(nil) })
+	k.store = &secret.Retrying{Disk: disk,
+		AfterFunc: func(d time.Duration, work func()) { b.AfterFunc(d, func() { k.work.Add(work) }) }}
+	k.work.Add(func() { k.forward(parcel{}) })
 	k.topic = bus.Open(b, topicName, k.handle)
 	b.Follow(k.follow)
 	return k
@@ -73,6 +75,9 @@ func (k *Replicator) handle(from member.NodeID, p parcel) {
 	if p.Receipt != nil || from == k.bus.Self && p.ID == "" {
 		return
 	}
+	for w := range k.writes.Range {
+		w.(*pendingWrite).observe(p)
+	}
 	k.work.Add(func() {
 		r := receipt{Node: k.bus.Self}
 		if err := k.take(p); err != nil {
@@ -80,7 +85,7 @@ func (k *Replicator) handle(from member.NodeID, p parcel) {
 			r.Err = err.Error()
 		}
 		if len(p.Secrets) > 0 {
-			k.forward(p.Secrets)
+			k.forward(p)
 		}
 		if p.ID != "" {
 			k.topic.Send(parcel{ID: p.ID, Receipt: &r})
@@ -91,7 +96,7 @@ func (k *Replicator) handle(from member.NodeID, p parcel) {
 func (k *Replicator) take(p parcel) error {
 	var errs []error
 	for _, x := range p.Secrets {
-		if !p.Newer || secret.IsNewer(k.store, x) {
+		if !p.Newer || secret.IsNewer(k.store, x) || k.isRepetition(p, x) {
 			errs = append(errs, k.store.Put(x))
 		}
 	}
@@ -99,6 +104,12 @@ func (k *Replicator) take(p parcel) error {
 		errs = append(errs, k.answerOffer(p))
 	}
 	return errors.Join(errs...)
+}
+
+// isRepetition reports whether a command asks again for a secret that this node may have only in memory.
+func (k *Replicator) isRepetition(p parcel, x secret.Secret) bool {
+	have, _ := k.store.Get(x.Resource, x.Parameter) // an unreadable one is replaced anyway
+	return p.ID != "" && !p.Offer && have.Changed.Equal(x.Changed)
 }
 
 // answerOffer sends what this node has newer. A secret that the sender does not have at all
@@ -109,7 +120,7 @@ func (k *Replicator) answerOffer(p parcel) error {
 	newer := slices.DeleteFunc(own, func(x secret.Secret) bool {
 		i := slices.IndexFunc(p.Secrets, func(o secret.Secret) bool { return o.Resource == x.Resource && o.Parameter == x.Parameter })
 		if i < 0 {
-			return !used[nameOf(x)]
+			return !used[x.Name()]
 		}
 		return !x.Changed.After(p.Secrets[i].Changed)
 	})
@@ -139,7 +150,9 @@ func (k *Replicator) AwaitReceipt(ctx context.Context, node member.NodeID) error
 
 func (k *Replicator) gatherReceipts(ctx context.Context, p parcel, from []member.NodeID,
 ) (map[member.NodeID]parcel, error) {
-	p.ID = k.bus.NewID()
+	if p.ID == "" {
+		p.ID = k.bus.NewID()
+	}
 	return k.topic.Gather(ctx, bus.Request[parcel]{Message: p, From: from,
 		IsResponse: func(r parcel) bool { return r.ID == p.ID && r.Receipt != nil }})
 }
@@ -148,9 +161,18 @@ func (k *Replicator) gatherReceipts(ctx context.Context, p parcel, from []member
 func (k *Replicator) spread(ctx context.Context, list []secret.Secret) error {
 	ctx, cancel := k.bus.WithTimeout(ctx, receiptTimeout)
 	defer cancel()
+	write, sent := &pendingWrite{last: parcel{Secrets: list}}, false
+	k.writes.Store(write, nil)
+	defer k.writes.Delete(write)
 	var failed []string
 	err := k.bus.InOneMembership(ctx, func(ctx context.Context, s *engine.State) error {
-		receipts, err := k.gatherReceipts(ctx, parcel{Secrets: list}, s.View.Members)
+		if sent { // after this round trip, the previous attempt has been delivered or lost
+			if err := k.AwaitReceipt(ctx, k.bus.Self); err != nil {
+				return err
+			}
+		}
+		sent = true
+		receipts, err := k.gatherReceipts(ctx, write.nextParcel(k.bus.NewID()), s.View.Members)
 		failed = nil
 		for _, id := range s.View.Members {
 			if r := receipts[id].Receipt; r == nil {

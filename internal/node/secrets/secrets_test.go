@@ -66,7 +66,7 @@ func TestRejoiningNodeUsesPresentSecret(t *testing.T) {
 				t.Errorf("full=%v: an agent gets %q, %v", full, x.Value, err)
 			}
 			disk.full.Store(false)
-			<-time.After(2 * retryInterval)
+			<-time.After(2 * secret.RetryInterval)
 			if x, err := disk.Get("db", "password"); string(x.Value) != "new" {
 				t.Errorf("full=%v: the disk has %q, %v", full, x.Value, err)
 			}
@@ -85,5 +85,47 @@ func TestNoSecretsOnUnencryptedLinks(t *testing.T) {
 		b.Publish(&engine.State{Synced: true, Coordinator: 1, View: member.View{Members: []member.NodeID{1, 2}}})
 		b.Deliver(2, []byte("secrets\n"+`{"Secrets":[{"Resource":"db","Parameter":"password"}],"Newer":true,"Offer":true}`))
 		synctest.Wait()
+	})
+}
+
+// Node 1 still waits for the receipt of node 3 when node 2 changes the secret again.
+func TestRepeatedWriteKeepsLaterChange(t *testing.T) {
+	for _, later := range []ops.Secret{{Value: "later"}, {Gone: true}} {
+		synctest.Test(t, func(t *testing.T) {
+			n := bustest.NewNetwork(protocol.Latest, 1, 2, 3)
+			first := New(n.Buses[1], secret.Store{Dir: t.TempDir()}, func(secret.Snapshot) {})
+			second := New(n.Buses[2], secret.Store{Dir: t.TempDir()}, func(secret.Snapshot) {})
+			New(n.Buses[3], secret.Store{Dir: t.TempDir()}, func(secret.Snapshot) {})
+			store := func(k *Replicator, x ops.Secret) {
+				x.Resource, x.Parameter = "db", "password"
+				if err := k.Store(t.Context(), []ops.Secret{x}); err != nil {
+					t.Error(err)
+				}
+			}
+			n.Deaf.Store(member.NodeID(3), true)
+			go store(first, ops.Secret{Value: "earlier"})
+			synctest.Wait()
+			n.Deaf.Clear()
+			store(second, later)
+			n.Install(1, 2)
+			synctest.Wait()
+			if x, _ := second.Get("db", "password"); string(x.Value) != later.Value {
+				t.Errorf("the secret is %q, want %q", x.Value, later.Value)
+			}
+		})
+	}
+}
+
+func TestRepeatedWriteReportsFullDisk(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := bustest.NewNetwork(protocol.Latest, 1, 2)
+		disk := &testDisk{Store: secret.Store{Dir: t.TempDir()}}
+		disk.full.Store(true)
+		k := New(n.Buses[1], disk, func(secret.Snapshot) {})
+		time.AfterFunc(time.Second, func() { n.Install(1) })
+		err := k.Store(t.Context(), []ops.Secret{{Resource: "db", Parameter: "password"}})
+		if err == nil || !strings.Contains(err.Error(), "no space") {
+			t.Errorf("got %v", err)
+		}
 	})
 }
