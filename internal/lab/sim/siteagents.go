@@ -102,12 +102,24 @@ func (r agentRun) act() (code int, err error) {
 	return code, err
 }
 
+// transientWriteLimit is how long a healthy member may keep an agent waiting for a transient attribute.
+// Monitors write them, so a longer wait lets the stall of another node restart a resource.
+const transientWriteLimit = 5 * time.Second
+
 func (r agentRun) setTransient(name, value string, set bool) error {
 	request := ops.SetAttribute{Node: r.machine.Name, Name: name, Value: value, Sync: true, Agent: true}
 	if !set {
 		request.Value, request.Delete = "", true
 	}
-	return r.callTool(request)
+	m, began, waiting := r.machine, r.site.Now, true
+	r.after(transientWriteLimit, func() {
+		if waiting && m.post == nil && m.awake() && m.trouble < began {
+			r.site.breakLaw("agents do not wait", "%s: the %s of %s cannot set %s", m.Name, r.op, r.rsc, name)
+		}
+	})
+	err := r.callTool(request)
+	waiting = false
+	return err
 }
 
 func (r agentRun) recordDatabase(role Role) error {
