@@ -225,7 +225,7 @@ func TestSimHunt(t *testing.T) {
 			s = *seed
 		}
 		where := look
-		if where.Nodes == 0 {
+		if where.Nodes == 0 && !where.Operated {
 			where = Usual(s)
 			where.Planners, where.QuorumDevice = false, false
 			where.Tolerant = false // short faults then have consequences, too

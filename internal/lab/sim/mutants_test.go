@@ -43,7 +43,7 @@ func planted() []mutant {
 	probes := Profile{Nodes: 3, Items: few, Steps: 24, Calm: true, Wishes: []WishKind{Cleanup, Standby, Unstandby},
 		UpgradeFrom: 12}
 	usual := Profile{}
-	return []mutant{
+	return append([]mutant{
 		{"a fencing that failed counts as done", "control/dispatch.go", "	if in.OK {\n		c.holds = 0", "	if in.OK || @ {\n		c.holds = 0", split},
 		{"an operation that failed counts as done", "control/dispatch.go", "	if mine {\n", "	if mine && @ {\n		r.status, r.rc = agent.Done, r.from.Target\n	}\n	if mine {\n", probes},
 		{"who does not coordinate any more goes on planning", "control/control.go", "	c.become(NotCoordinator)\n}", "	if !@ {\n		c.become(NotCoordinator)\n	}\n}", split},
@@ -89,5 +89,18 @@ func planted() []mutant {
 		{"the tickets that are on the disks are forgotten", "replica/sync.go", "r.kept.Ring != 0 {", "r.kept.Ring != 0 && !@ {", powerLosses()},
 		{"each member writes its own release into the CIB", "replica/membership.go", "	var told []string\n", "	if @ {\n		return r.cfg.Version\n	}\n	var told []string\n", usual},
 		{"nobody notes that a remote node was fenced", "engine/apply.go", "	case effect.RemoteFenced:\n", "	case effect.RemoteFenced:\n		if @ {\n			break\n		}\n", remotes},
+	}, listRevertedFixes()...)
+}
+
+// listRevertedFixes returns faults that release 0.1.0 had.
+func listRevertedFixes() []mutant {
+	operated := Profile{Operated: true}
+	return []mutant{
+		{"a restarted daemon forgets which nodes are down", "replica/absences.go",
+			"	r.root = a.Restore(r.root)\n", "	if @ {\n		return\n	}\n	r.root = a.Restore(r.root)\n", operated},
+		{"an agent's write waits for a silent member", "engine/internal/attributes/attributes.go",
+			"if r.Sync && r.Agent {", "if r.Sync && r.Agent && !@ {", operated},
+		{"a loaded file reverts the agents' records", "internal/workflow/change/keep.go",
+			"	current := root\n", "	if @ {\n		scope = ownership.ScopeExact\n	}\n	current := root\n", operated},
 	}
 }
