@@ -199,8 +199,13 @@ func (w *writer) writeComputeServices(h computeHosts) {
 	if len(h.all) > len(h.remote) { // the broker rejects some messages for 20 s after losing a node
 		delay = 25
 	}
+	shared := "" // the operator may have shared the instances' directory
+	if w.c.Storage.Disks.isSet() || w.c.Storage.HadDisks {
+		shared = " shared_disks=" + strconv.FormatBool(w.c.Storage.Disks.isSet())
+	}
 	w.line("primitive %s ocf:openstack:NovaEvacuate params auth_url=%q username=nova password=\"lrm://\" tenant_name=service region_name=%s "+
-		"evacuate_delay=%d evacuation_delay=0 op monitor interval=5s timeout=120s meta failure-timeout=60s%s", Evacuator, w.c.IdentityURL(), w.c.Region, delay, w.role)
+		"evacuate_delay=%d evacuation_delay=0%s op monitor interval=5s timeout=120s meta failure-timeout=60s%s",
+		Evacuator, w.c.IdentityURL(), w.c.Region, delay, shared, w.role)
 	w.line("location evacuation-on-controllers %s resource-discovery=never rule -inf: %s", Evacuator, formatOtherThan(listNames(w.c.Nodes)))
 }
 

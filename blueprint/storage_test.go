@@ -143,6 +143,17 @@ func TestCephKeysStayPrivate(t *testing.T) {
 	}
 }
 
+func TestEvacuatorKnowsSharedDisks(t *testing.T) {
+	c, _, _ := loadCephCloud(t, allInCeph, cephConf, keyrings)
+	for want, storage := range map[string]Storage{
+		"shared_disks=true op": c.Storage, "shared_disks=false op": {HadDisks: true}, "op": {},
+	} {
+		if c.Storage = storage; !strings.Contains(c.Cluster(true), "evacuation_delay=0 "+want) {
+			t.Errorf("%+v: want %q in:\n%s", storage, want, c.Cluster(true))
+		}
+	}
+}
+
 func TestVolumeBackends(t *testing.T) {
 	ownLVM := strings.Replace(debianCinder, "pkgosvg0", "volumes", 1)
 	for _, test := range []struct {

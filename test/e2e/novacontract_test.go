@@ -94,6 +94,12 @@ func (n realNova) post(t *testing.T, path, body string) []byte {
 func (n realNova) StartCompute(t *testing.T, host string) { n.post(t, "/control/start/"+host, "") }
 func (n realNova) KillCompute(t *testing.T, host string)  { n.post(t, "/control/kill/"+host, "") }
 
+func (n realNova) CloseEvacuations(t *testing.T, id string) { n.post(t, "/control/close/"+id, "") }
+
+func (n realNova) HasGuest(t *testing.T, host, id string) bool {
+	return bytes.Contains(n.post(t, "/control/guests/"+host, ""), []byte(id))
+}
+
 func (n realNova) SetFault(t *testing.T, f novatest.Fault, on bool) {
 	n.post(t, fmt.Sprintf("/control/%t/%s", on, f), "")
 }

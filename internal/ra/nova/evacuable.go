@@ -3,62 +3,146 @@ package nova
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 
+	"github.com/gophercloud/gophercloud/v2"
 	"github.com/gophercloud/gophercloud/v2/openstack"
 	"github.com/gophercloud/gophercloud/v2/openstack/compute/v2/flavors"
 	"github.com/gophercloud/gophercloud/v2/openstack/compute/v2/servers"
+	"github.com/gophercloud/gophercloud/v2/openstack/identity/v3/tokens"
 	"github.com/gophercloud/gophercloud/v2/openstack/image/v2/images"
 )
 
-// Evacuable is the tag of images, and the property of flavors, that limits evacuation to
-// instances made of them; if nothing has it, all are evacuated.
+// Evacuable is the tag of images, and the property of flavors, that marks their instances.
 const Evacuable = "evacuable"
 
-// choice has what is marked as evacuable.
-type choice struct {
-	flavors bool // some are; an instance brings the properties of its own
-	images  []string
+// Scope says which instances are evacuated. The zero value means ScopeAuto.
+type Scope string
+
+// The scopes.
+const (
+	ScopeAll    Scope = "all"
+	ScopeMarked Scope = "marked"
+	ScopeAuto   Scope = "auto" // ScopeMarked if the operator has marked a flavor or an image, otherwise ScopeAll
+)
+
+// selection is a Scope applied to a cloud.
+type selection struct {
+	restriction string         // why only marked instances are evacuated; "" if all are
+	tagged      []images.Image // of all projects
 }
 
-func (c *Cloud) choice(ctx context.Context) (choice, error) {
-	var out choice
+func (c *Cloud) loadSelection(ctx context.Context, scope Scope) (out selection, err error) {
+	if scope == ScopeAll {
+		return out, nil
+	}
+	if out.tagged, err = c.listTaggedImages(ctx); err != nil {
+		return out, err
+	}
+	if scope == ScopeMarked {
+		out.restriction = "evacuation_scope is marked"
+		return out, nil
+	}
+	out.restriction, err = c.findOperatorMark(ctx, out.tagged)
+	return out, err
+}
+
+func (c *Cloud) listTaggedImages(ctx context.Context) ([]images.Image, error) {
+	glance, err := openstack.NewImageV2(c.client, c.where)
+	if err != nil {
+		return nil, fmt.Errorf("find Glance in the service catalog: %w", plain(err))
+	}
+	pages, err := images.List(glance, images.ListOpts{Tags: []string{Evacuable}}).AllPages(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("list images with the tag %s: %w", Evacuable, plain(err))
+	}
+	tagged, err := images.ExtractImages(pages)
+	if err != nil {
+		return nil, fmt.Errorf("parse the image list: %w", err)
+	}
+	return tagged, nil
+}
+
+// findOperatorMark describes a mark that no tenant can have set, or returns "". Glance lets a
+// tenant tag its images, even public ones, but not give them another owner.
+func (c *Cloud) findOperatorMark(ctx context.Context, tagged []images.Image) (string, error) {
 	pages, err := flavors.ListDetail(c.compute, flavors.ListOpts{AccessType: flavors.AllAccess}).AllPages(ctx)
 	if err != nil {
-		return out, fmt.Errorf("list flavors: %w", plain(err))
+		return "", fmt.Errorf("list flavors: %w", plain(err))
 	}
 	kinds, err := flavors.ExtractFlavors(pages)
 	if err != nil {
-		return out, fmt.Errorf("parse the flavor list: %w", err)
+		return "", fmt.Errorf("parse the flavor list: %w", err)
 	}
-	out.flavors = slices.ContainsFunc(kinds, func(f flavors.Flavor) bool { return strings.EqualFold(f.ExtraSpecs[Evacuable], "true") })
-	glance, err := openstack.NewImageV2(c.client, c.where)
+	for _, f := range kinds {
+		if strings.EqualFold(f.ExtraSpecs[Evacuable], "true") {
+			return "flavor " + f.Name + " is marked", nil
+		}
+	}
+	if len(tagged) == 0 {
+		return "", nil
+	}
+	owners, err := c.listOperatorProjects(ctx)
 	if err != nil {
-		return out, fmt.Errorf("find Glance in the service catalog: %w", plain(err))
+		return "", err
 	}
-	pages, err = images.List(glance, images.ListOpts{Tags: []string{Evacuable}}).AllPages(ctx)
-	if err != nil {
-		return out, fmt.Errorf("list images with the tag %s: %w", Evacuable, plain(err))
+	for _, image := range tagged {
+		if slices.Contains(owners, image.Owner) {
+			return "image " + image.ID + " is marked", nil
+		}
 	}
-	marked, err := images.ExtractImages(pages)
-	if err != nil {
-		return out, fmt.Errorf("parse the image list: %w", err)
-	}
-	for _, i := range marked {
-		out.images = append(out.images, i.ID)
-	}
-	return out, nil
+	return "", nil
 }
 
-// has tells whether an instance is to be evacuated.
-func (c choice) has(s servers.Server) bool {
-	if !c.flavors && len(c.images) == 0 {
-		return true
+// listOperatorProjects returns the IDs of the account's project and of the one that Keystone's
+// bootstrap creates. A policy that hides the latter must not let a tenant's tag block evacuations.
+func (c *Cloud) listOperatorProjects(ctx context.Context) (ids []string, err error) {
+	if login, ok := c.client.GetAuthResult().(tokens.CreateResult); ok {
+		if own, err := login.ExtractProject(); err == nil && own != nil {
+			ids = append(ids, own.ID)
+		}
 	}
+	var body struct{ Projects []struct{ ID string } }
+	keystone, err := openstack.NewIdentityV3(c.client, gophercloud.EndpointOpts{})
+	if err == nil {
+		_, err = keystone.Get(ctx, keystone.ServiceURL("projects")+"?name=admin&domain_id=default", &body, nil)
+	}
+	hidden := gophercloud.ResponseCodeIs(err, http.StatusForbidden) || gophercloud.ResponseCodeIs(err, http.StatusNotFound)
+	if err != nil && !hidden {
+		return nil, fmt.Errorf("find the project admin: %w", plain(err))
+	}
+	for _, p := range body.Projects {
+		ids = append(ids, p.ID)
+	}
+	return ids, nil
+}
+
+// FindIgnoredImage returns the ID of a public, tagged image despite which all instances are
+// evacuated, or "". An administrator has published it, and may expect the tag to restrict.
+func (c *Cloud) FindIgnoredImage(ctx context.Context, scope Scope) (string, error) {
+	chosen, err := c.loadSelection(ctx, scope)
+	if err != nil || chosen.restriction != "" {
+		return "", err
+	}
+	for _, image := range chosen.tagged {
+		if image.Visibility == images.ImageVisibilityPublic {
+			return image.ID, nil
+		}
+	}
+	return "", nil
+}
+
+// explainExclusion says why an instance is not to be evacuated, or returns "".
+func (c selection) explainExclusion(s servers.Server) string {
 	marked, _ := properties(s)[Evacuable].(string)
 	image, _ := s.Image["id"].(string) // none if it started from a volume
-	return strings.EqualFold(marked, "true") || slices.Contains(c.images, image)
+	tagged := slices.ContainsFunc(c.tagged, func(i images.Image) bool { return i.ID == image })
+	if c.restriction == "" || tagged || strings.EqualFold(marked, "true") {
+		return ""
+	}
+	return "it is not marked as evacuable, which is required because " + c.restriction
 }
 
 // properties are those of an instance's flavor.

@@ -33,6 +33,7 @@ type Failure struct {
 	Hosts  []Host    // all compute hosts
 	Fenced []string  // those on which nothing has run since they were fenced
 	Now    time.Time // by which waits are judged; zero means the current time
+	Scope  Scope
 }
 
 // Progress is the state of a host's evacuation.
@@ -40,7 +41,7 @@ type Progress struct {
 	Begun   int      // evacuations that this call has requested
 	Pending int      // those in progress or to be repeated
 	Stuck   []string // pending instances that need attention, with the reasons
-	Left    []string // instances that Nova cannot move now; they may stay with a host that returns
+	Left    []string // instances that are excluded or cannot move now; they may stay with a host that returns
 }
 
 // Done reports whether there is nothing more to wait for.
@@ -67,10 +68,14 @@ func (c *Cloud) Evacuate(ctx context.Context, f Failure) (Progress, error) {
 		return Progress{}, err
 	}
 	var p Progress
+	now := cmp.Or(f.Now, time.Now())
 	// Once this host is back in service, a rebuild that died with it would look alive.
 	for _, m := range history.findRebuilds() {
 		if m.destination == f.Host.Name && slices.Contains(f.Fenced, m.source) && c.isOnHost(ctx, m.instance, m.source) {
 			p.Pending++
+			if now.Sub(m.updated) > longWait {
+				p.Stuck = append(p.Stuck, m.instance+": its rebuild here was interrupted; evacuate it from "+m.source+" again")
+			}
 		}
 	}
 	if len(list) == 0 {
@@ -79,13 +84,13 @@ func (c *Cloud) Evacuate(ctx context.Context, f Failure) (Progress, error) {
 	if list, err = c.holdInterrupted(ctx, f, list, &p); err != nil {
 		return p, err
 	}
-	chosen, err := c.choice(ctx)
+	chosen, err := c.loadSelection(ctx, f.Scope)
 	if err != nil {
 		return p, err
 	}
 	list = slices.DeleteFunc(list, func(s servers.Server) bool {
 		own := history.findAttempts(f, s.ID)
-		return !p.triage(f, s, own, chosen.has(s), cmp.Or(f.Now, time.Now()), func() string { return c.findLeftoverHost(ctx, f, own) })
+		return !p.triage(f, s, own, chosen.explainExclusion(s), now, func() string { return c.findLeftoverHost(ctx, f, own) })
 	})
 	err = c.requestAll(ctx, f, history, list, &p)
 	return p, err
@@ -175,7 +180,9 @@ func (c *Cloud) CountInstances(ctx context.Context, node string) (count int, err
 
 // triage reports whether to request the evacuation of an instance now, and otherwise records why
 // not. attempts are the instance's evacuations since the host was fenced.
-func (p *Progress) triage(f Failure, s servers.Server, attempts migrations, evacuable bool, now time.Time, leftoverHost func() string) bool {
+func (p *Progress) triage(f Failure, s servers.Server, attempts migrations, exclusion string, now time.Time,
+	leftoverHost func() string,
+) bool {
 	// Nova would accept a second request, and two hosts would then run the instance.
 	for _, m := range attempts.findRebuilds() {
 		if slices.Contains(f.Fenced, m.destination) {
@@ -196,16 +203,18 @@ func (p *Progress) triage(f Failure, s servers.Server, attempts migrations, evac
 	switch {
 	case s.TaskState == "rebuilding" && isAwaitingHost(f, s, attempts, now):
 		p.Pending++
-	case !evacuable, s.TaskState == "deleting":
+	case s.TaskState == "deleting":
 	case s.VmState == "stopped" && properties(s)[Tolerance] != nil && s.Image != nil:
 		// A COLO pair runs it. Nova would boot a fresh copy with the pair's addresses before stopping it.
+	case exclusion != "" && !slices.ContainsFunc(attempts, migration.isUnfinished): // abandoning one would hold two hosts
+		p.leave(s, exclusion)
 	case !slices.Contains([]string{"active", "stopped", "error"}, s.VmState):
 		p.leave(s, "Nova cannot evacuate an instance in state "+s.VmState)
 	case len(attempts) == 0 && !slices.ContainsFunc(f.Hosts, func(h Host) bool { return h.Up && h.Enabled && !slices.Contains(f.Fenced, h.Name) }):
 		// An attempt would put it in the error state, from which its own host does not restart it.
 		p.leave(s, "no other compute host is up")
 	case len(failures) >= maxFailures && failedWithin(longWait):
-		p.giveUp(s, len(failures), attempts, leftoverHost())
+		p.giveUp(s, len(failures), leftoverHost())
 	case failedWithin(retryInterval):
 		p.Pending++
 		p.markStuck(s, describeRetry(leftoverHost()))
@@ -224,15 +233,13 @@ func describeRetry(leftoverHost string) string {
 }
 
 // giveUp leaves an instance to its own host, unless it may be running on another.
-func (p *Progress) giveUp(s servers.Server, failures int, attempts migrations, leftoverHost string) {
+func (p *Progress) giveUp(s servers.Server, failures int, leftoverHost string) {
 	why := fmt.Sprintf("%d attempts have failed", failures)
 	switch {
 	case leftoverHost != "":
 		p.Pending++
 		p.markStuck(s, fmt.Sprintf(`%s, and it may be running on %s; if "virsh list --all --uuid" shows it there, destroy and undefine it; `+
 			`then run "openstack server evacuate %s"`, why, leftoverHost, s.ID))
-	case slices.ContainsFunc(attempts, func(m migration) bool { return m.status == claimed }):
-		p.leave(s, why+", and one was interrupted; its host will delete its local disks, as after an evacuation")
 	default:
 		p.leave(s, why)
 	}

@@ -62,11 +62,22 @@ func (list migrations) filter(keep func(migration) bool) migrations {
 	return slices.DeleteFunc(slices.Clone(list), func(m migration) bool { return !keep(m) })
 }
 
-// findAttempts returns the evacuations of an instance since its host was fenced.
+// findAttempts returns the evacuations of an instance since its host was fenced, and those that
+// may have been in progress then, because a host can be fenced again during its evacuation.
 func (list migrations) findAttempts(f Failure, id string) migrations {
-	return list.filter(func(m migration) bool {
-		return m.instance == id && m.source == f.Host.Name && !m.updated.Before(f.Since.Truncate(time.Second))
+	own := list.filter(func(m migration) bool { return m.instance == id })
+	rebuilds := own.findRebuilds()
+	return own.filter(func(m migration) bool {
+		inProgress := slices.Contains(rebuilds, m) || m.status == accepted && f.Since.Sub(m.created) < dropTimeout
+		return m.source == f.Host.Name && (inProgress || !m.updated.Before(f.Since.Truncate(time.Second)))
 	})
+}
+
+func (m migration) isUnfinished() bool { return m.status == accepted || m.status == claimed }
+
+// findUncleaned returns the evacuations on which a host's nova-compute acts when it starts.
+func (list migrations) findUncleaned(h Host) migrations {
+	return list.filter(func(m migration) bool { return m.source == h.Name && (m.isUnfinished() || m.status == done) })
 }
 
 // findRebuilds returns the claimed migrations that no later request has replaced. Nova never
@@ -97,7 +108,5 @@ func (list migrations) findHandovers() migrations {
 // instance, even if the instance has moved back to the host by then.
 func (c *Cloud) CountUncleaned(ctx context.Context, h Host) (int, error) {
 	list, err := c.listEvacuations(ctx)
-	return len(list.filter(func(m migration) bool {
-		return m.source == h.Name && slices.Contains([]string{accepted, claimed, done}, m.status)
-	})), err
+	return len(list.findUncleaned(h)), err
 }

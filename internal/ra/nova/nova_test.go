@@ -202,7 +202,8 @@ func TestEvacuable(t *testing.T) {
 		for m := range strings.FieldsSeq(c.marked) {
 			cloud.Marked[m] = true
 		}
-		evacuate(t, open(t, cloud), time.Now(), fmt.Sprint(len(strings.Fields(c.moved)), 0, 0, 0), "compute1")
+		begun := len(strings.Fields(c.moved))
+		evacuate(t, open(t, cloud), time.Now(), fmt.Sprint(begun, 0, 0, 3-begun), "compute1")
 		var moved []string
 		for _, m := range cloud.Migrations {
 			moved = append(moved, strings.TrimPrefix(m.Instance, "compute1-"))

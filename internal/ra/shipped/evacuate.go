@@ -20,7 +20,8 @@ import (
 //  1. fence_compute records the time of the fencing in evacuateAttribute. While that attribute
 //     exists, the cluster does not start nova-compute on the node.
 //  2. NovaEvacuate forces the host down in Nova, sets forcedDownAttribute and evacuates the instances.
-//  3. It deletes evacuateAttribute, and nova-compute starts when the node is online.
+//  3. It deletes evacuateAttribute, and nova-compute starts when the node is online. This step
+//     waits while that start would delete the disks of an instance that has not moved.
 //  4. When nova-compute has cleaned up and reports to Nova, NovaEvacuate clears forced_down and
 //     deletes forcedDownAttribute. Nova refuses this step before step 3.
 const (
@@ -49,7 +50,8 @@ func evacuationAgents() []definition {
 	return []definition{defineComputeWait(), defineNovaCompute(), {names: []string{"openstack/NovaEvacuate"},
 		open: func(r *resource) driver { return duty{presence{r}, evacuation{r}, progressNote} },
 		description: description{title: "Evacuates instances from fenced compute hosts",
-			params: selectParams(cloudAccount + "evacuate_delay evacuation_delay=120 verbose"), renamed: accountNames(),
+			params:  selectParams(cloudAccount + "evacuate_delay evacuation_delay=120 evacuation_scope shared_disks verbose"),
+			renamed: accountNames(),
 			actions: timing{start: 20, stop: 20, monitor: 60, interval: 10}.listActions()}}}
 }
 
@@ -104,10 +106,19 @@ func (e evacuation) readDelays() (evacuate, hold time.Duration, err error) {
 	return evacuate, hold, nil
 }
 
+func (e evacuation) readScope() (nova.Scope, error) {
+	scope := nova.Scope(e.param("evacuation_scope"))
+	if !slices.Contains([]nova.Scope{nova.ScopeAuto, nova.ScopeAll, nova.ScopeMarked}, scope) {
+		return "", failf(agent.NotConfigured, "invalid evacuation_scope %q: expected auto, all or marked", scope)
+	}
+	return scope, nil
+}
+
 // evacuator is one run of NovaEvacuate's monitor.
 type evacuator struct {
 	evacuation
 	delay, hold time.Duration
+	scope       nova.Scope
 
 	records    map[string]string // evacuateAttribute by node
 	forcedDown map[string]string // forcedDownAttribute by node
@@ -126,6 +137,9 @@ type evacuation struct{ *resource }
 func (e evacuation) validate() error {
 	_, _, err := e.readDelays()
 	if err == nil {
+		_, err = e.readScope()
+	}
+	if err == nil {
 		_, err = e.account()
 	}
 	return err
@@ -138,6 +152,9 @@ func (e evacuation) perform(ctx context.Context) error {
 
 func (e *evacuator) recoverNodes(ctx context.Context) (err error) {
 	if e.delay, e.hold, err = e.readDelays(); err != nil {
+		return err
+	}
+	if e.scope, err = e.readScope(); err != nil {
 		return err
 	}
 	if e.records, err = e.Cluster.Noted(ctx, evacuateAttribute); err != nil {
@@ -209,13 +226,28 @@ func (e *evacuator) checkAccount(ctx context.Context) error {
 	// An evacuation that becomes necessary meanwhile waits for this run to end.
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	switch _, _, err = e.openCloud(ctx); {
+	switch e.cloud, _, err = e.openCloud(ctx); {
 	case err == nil:
+		if err := e.checkScope(ctx); err != nil {
+			return err
+		}
 		return errors.Join(os.WriteFile(e.pidFile(), []byte(time.Now().UTC().Format(time.RFC3339)), 0o644), os.Chtimes(e.pidFile(), time.Time{}, file.ModTime()))
 	case nova.IsRejected(err) || time.Since(checked) > outageTolerance:
 		return fmt.Errorf("instances could not be evacuated if a host failed now: %w", err)
 	}
 	return nil
+}
+
+// checkScope asks for a decision before a host fails, if it is unclear who has tagged an image.
+func (e *evacuator) checkScope(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, 3*time.Second) // advice must not delay an evacuation
+	defer cancel()
+	image, err := e.cloud.FindIgnoredImage(ctx, e.scope)
+	if e.logError(err); image == "" {
+		return nil
+	}
+	return fmt.Errorf("all instances would be evacuated, because a tenant may have set the tag %s of the public "+
+		"image %s; set evacuation_scope to all or marked", nova.Evacuable, image)
 }
 
 // justTookOver reports whether the agent has just started, during an evacuation that began at since.

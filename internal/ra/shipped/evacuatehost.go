@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"mainstay/agent"
 	"mainstay/internal/ra/nova"
 )
 
@@ -73,7 +74,8 @@ func (e *evacuator) prepare(ctx context.Context, node string) nextStep {
 	switch {
 	case errors.Is(err, nova.ErrNoHost) && record == "": // its service was deleted
 		return report("", r.setAttribute(ctx, forcedDownAttribute, ""))
-	case errors.Is(err, nova.ErrNoHost) && e.online[node]: // its nova-compute may never have run
+	case errors.Is(err, nova.ErrNoHost) && e.online[node] && !r.mayBeUnfinished(ctx):
+		// Its nova-compute may never have run.
 		return report("not evacuated: "+err.Error(), r.setAttribute(ctx, evacuateAttribute, ""))
 	case err != nil:
 		return report("", err)
@@ -81,6 +83,16 @@ func (e *evacuator) prepare(ctx context.Context, node string) nextStep {
 		return func() (string, error) { return r.readmit(ctx) }
 	}
 	return r.forceHostDown(ctx, since)
+}
+
+// mayBeUnfinished reports whether an evacuation began while the node's host could still be
+// identified, and may have left instances there.
+func (r *recovery) mayBeUnfinished(ctx context.Context) bool {
+	if r.forcedDown[r.node] == "" {
+		return false
+	}
+	count, err := r.cloud.CountInstances(ctx, r.node)
+	return err != nil || count > 0
 }
 
 func (r *recovery) setAttribute(ctx context.Context, name, value string) error {
@@ -93,7 +105,10 @@ func (r *recovery) forceHostDown(ctx context.Context, since time.Time) nextStep 
 	changed := resumed && r.host.Updated.After(r.state.updated)
 	switch {
 	case r.host.Up && r.host.Updated.After(since.Add(serviceDownTime)), changed && r.online[r.node]:
-		return report("nova-compute reported after the fencing; the remaining instances stay on this host", r.release(ctx))
+		if err := r.release(ctx); err != nil {
+			return report("the host's record in Nova changed; fence the node to resume its evacuation", err)
+		}
+		return report("nova-compute reported after the fencing; the remaining instances stay on this host", nil)
 	case changed && time.Since(r.host.Updated) < serviceDownTime: // by an administrator, unless it changes again
 		return report("", errors.New("the host's record in Nova changed after the fencing; waiting to see whether nova-compute is running"))
 	case r.host.Up && !r.names.IsExact(r.host, r.node):
@@ -123,7 +138,8 @@ func (r *recovery) evacuateInstances(ctx context.Context, since time.Time) (stri
 	case r.justTookOver(since):
 		return "waiting for earlier requests to finish", nil
 	}
-	p, err := r.cloud.Evacuate(ctx, nova.Failure{Host: r.host, Since: since, Hosts: r.hosts, Fenced: r.fenced})
+	failure := nova.Failure{Host: r.host, Since: since, Hosts: r.hosts, Fenced: r.fenced, Scope: r.scope}
+	p, err := r.cloud.Evacuate(ctx, failure)
 	left := describeInstances(slices.Concat(p.Stuck, p.Left))
 	problem := err
 	if err == nil && left != "" {
@@ -152,8 +168,28 @@ func describeInstances(list []string) string {
 	return "not evacuated: " + strings.Join(list, ", ")
 }
 
-// release lets nova-compute start on the node.
+// checkDisks fails unless nova-compute can start on the node without losing data.
+func (r *recovery) checkDisks(ctx context.Context) error {
+	if agent.IsTrue(r.param("shared_disks")) {
+		return nil
+	}
+	names, err := r.cloud.FindEndangered(ctx, r.host)
+	if err != nil || len(names) == 0 {
+		return err
+	}
+	subject := names[0]
+	if len(names) > 1 {
+		subject += fmt.Sprintf(" and %d more", len(names)-1)
+	}
+	return fmt.Errorf(`held, because starting nova-compute may delete the only disks of %s; `+
+		`close or finish the evacuation: see "Interrupted evacuations" in the manual`, subject)
+}
+
+// release lets nova-compute start on the node, if that is safe.
 func (r *recovery) release(ctx context.Context) (err error) {
+	if err := r.checkDisks(ctx); err != nil {
+		return err
+	}
 	if r.host.ForcedDown {
 		if r.state.uncleaned, err = r.cloud.CountUncleaned(ctx, r.host); err != nil {
 			return err
@@ -182,6 +218,9 @@ func (r *recovery) readmit(ctx context.Context) (string, error) {
 		return "waiting for nova-compute to start", nil
 	}
 	uncleaned, err := r.cloud.CountUncleaned(ctx, r.host)
+	if err == nil && uncleaned > 0 {
+		err = r.checkDisks(ctx)
+	}
 	const restart = "restarting nova-compute to clean up repeated evacuations"
 	switch {
 	case err != nil:

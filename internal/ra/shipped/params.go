@@ -101,6 +101,10 @@ func evacuationParams() []param {
 		{"no_shared_storage", "boolean", "false", "This parameter is ignored, because Nova detects shared storage itself."},
 		{"evacuate_delay", "integer", "0", "Seconds to wait after fencing before evacuating instances, so that storage can release the host."},
 		{"evacuation_delay", "integer", "", "Minimum time in seconds after fencing before the host can return to service."},
+		{"evacuation_scope", "string", "auto", "Instances to evacuate: all, marked (by a flavor with evacuable=true or an " +
+			"image with the tag evacuable), or auto, which means marked if a flavor or an administrator's image is marked."},
+		{"shared_disks", "boolean", "false", "All hosts keep the disks of instances on shared storage, so a host " +
+			"can return to service after an interrupted evacuation without deleting them."},
 		{"verbose", "boolean", "false", "Accepted for compatibility; ignored."},
 		{"record_only", "boolean", "false", "Do not mark the node as down in Nova immediately. The NovaEvacuate resource marks it as down shortly afterwards."},
 		{"template", "string", "ft", "Resource template of type ocf:mainstay:colo that defines the bridge, network and operations for the COLO pairs that this agent creates."},

@@ -10,6 +10,7 @@ import nova.monkey_patch  # noqa: F401
 
 import logging
 import socket
+import sqlite3
 import sys
 import uuid
 from typing import Any
@@ -39,6 +40,10 @@ from oslo_config import cfg
 directory = sys.argv[1]
 faults: set[str] = set()
 computes: dict[str, Any] = {}
+guests: dict[str, dict[str, Any]] = {}
+
+CLOSE_EVACUATIONS = """UPDATE migrations SET status = 'error' WHERE instance_uuid = ?
+AND migration_type = 'evacuation' AND status IN ('accepted', 'pre-migrating', 'done')"""
 
 SETTINGS = f"""
 [DEFAULT]
@@ -142,6 +147,10 @@ def inject_faults() -> None:
 
 def start_service(name: str, host: str) -> Any:
     started = service.Service.create(host=host, binary="nova-" + name, topic=name, periodic_enable=False)
+    if name == "compute":
+        if "keep" in faults:
+            started.manager.driver.instances.update(guests[host])
+        guests[host] = started.manager.driver.instances
     started.start()
     return started
 
@@ -152,7 +161,7 @@ def kill_compute(host: str) -> None:
         killed.tg.stop()
 
 
-def control(action: str, name: str) -> None:
+def control(action: str, name: str) -> str:
     if action in ("start", "kill"):
         kill_compute(name)
     if action == "start":
@@ -162,6 +171,12 @@ def control(action: str, name: str) -> None:
         faults.add(name)
     elif action == "false":
         faults.discard(name)
+    elif action == "close":
+        with sqlite3.connect(f"{directory}/cell1.db") as database:
+            database.execute(CLOSE_EVACUATIONS, (name,))
+    elif action == "guests":
+        return " ".join(guests[name])
+    return ""
 
 
 def main() -> None:
@@ -181,8 +196,7 @@ def main() -> None:
     @webob.dec.wsgify
     def route(request: webob.Request) -> Any:
         if request.path_info_pop() == "control":
-            control(*request.path_info.split("/")[1:])
-            return webob.Response()
+            return webob.Response(control(*request.path_info.split("/")[1:]))
         request.path_info_pop()
         request.environ["nova.context"] = context.RequestContext("admin", "admin", roles=["admin", "member", "reader"])
         return api

@@ -171,7 +171,8 @@ func (c *Cloud) server(i *Instance) object {
 	return object{"id": i.ID, "tenant_id": "2", "addresses": object{"flat": ports}, "name": i.ID, "status": strings.ToUpper(i.State),
 		"updated": i.Updated.UTC().Format(time.RFC3339), "created": i.Updated.UTC().Format(time.RFC3339),
 		"image": image, "os-extended-volumes:volumes_attached": volumes,
-		"flavor":               object{"original_name": cmp.Or(i.Flavor, "small"), "ram": 128, "vcpus": 1, "ephemeral": 0, "extra_specs": specs},
+		"flavor": object{"original_name": cmp.Or(i.Flavor, "small"), "ram": 128, "vcpus": 1,
+			"ephemeral": i.Ephemeral, "extra_specs": specs},
 		"OS-EXT-SRV-ATTR:host": i.Host, "OS-EXT-STS:vm_state": i.State, "OS-EXT-STS:task_state": task, "OS-EXT-STS:power_state": 1}
 }
 

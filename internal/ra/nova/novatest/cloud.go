@@ -18,6 +18,12 @@ import (
 // The only account.
 const User, Password, Project = "admin", "secrete", "admin"
 
+// BootstrapProject is the ID of the project admin in the default domain. The account's is "1".
+const BootstrapProject = "0"
+
+// Image describes a marked image. By default, it is shared and belongs to the account's project.
+type Image struct{ Owner, Visibility string }
+
 // Tokens of the administrator, of a member and a reader of the instances' project, and of a
 // member of another project.
 const AdminToken, MemberToken, ReaderToken, StrangerToken = "a-token", "m-token", "r-token", "s-token"
@@ -41,9 +47,10 @@ type Cloud struct {
 	DropRequests bool            // the broker loses evacuation requests
 	Legacy       bool            // Nova predates microversion 2.69, and does not evacuate an instance that has a task
 	Marked       map[string]bool // images and flavors that are evacuable
-	Rebuild      time.Duration   // how long an evacuation or a live migration takes
-	Patience     time.Duration   // how long after its last report a host is still up
-	Slowness     time.Duration   // how long Nova thinks about an evacuation
+	Images       map[string]Image
+	Rebuild      time.Duration // how long an evacuation or a live migration takes
+	Patience     time.Duration // how long after its last report a host is still up
+	Slowness     time.Duration // how long Nova thinks about an evacuation
 	// Begun is called when an evacuation has begun, before that is answered. The context
 	// ends when nobody waits for the answer any more.
 	Begun func(ctx context.Context, id string)
@@ -55,7 +62,8 @@ type Cloud struct {
 
 // New makes a cloud whose hosts report at first, each with as many instances.
 func New(instances int, hosts ...string) *Cloud {
-	c := &Cloud{Hosts: map[string]*Host{}, Marked: map[string]bool{}, Rebuild: time.Second, Patience: time.Minute}
+	c := &Cloud{Hosts: map[string]*Host{}, Marked: map[string]bool{}, Images: map[string]Image{},
+		Rebuild: time.Second, Patience: time.Minute}
 	for _, h := range hosts {
 		c.Hosts[h] = &Host{Seen: time.Now()}
 		for i := range instances {
@@ -147,6 +155,10 @@ func (c *Cloud) version(w http.ResponseWriter, r *http.Request, id, path string)
 }
 
 func (c *Cloud) keystone(w http.ResponseWriter, r *http.Request, path string, body object) {
+	if path == "projects" {
+		c.answer(w, http.StatusOK, object{"projects": []object{{"id": BootstrapProject, "name": "admin"}}})
+		return
+	}
 	if path != "auth/tokens" {
 		self := object{"id": "v3.14", "status": "stable", "links": []object{{"rel": "self", "href": "http://" + r.Host + "/v3/"}}}
 		if r.URL.Path == "/" {
@@ -202,7 +214,8 @@ func (c *Cloud) glance(w http.ResponseWriter, r *http.Request, path string) {
 	list := []object{}
 	for _, id := range slices.Sorted(maps.Keys(c.Marked)) {
 		if strings.HasPrefix(id, "image") {
-			list = append(list, object{"id": id, "name": id, "tags": []string{"evacuable"}, "status": "active"})
+			list = append(list, object{"id": id, "name": id, "tags": []string{"evacuable"}, "status": "active",
+				"owner": cmp.Or(c.Images[id].Owner, "1"), "visibility": cmp.Or(c.Images[id].Visibility, "shared")})
 		}
 	}
 	c.answer(w, http.StatusOK, object{"images": list})

@@ -13,6 +13,8 @@ type Instance struct {
 	Image, Flavor         string // Nova fails with the image "broken"; the flavor "ft" has ft:enabled
 	MACs, Volumes         []string
 	BootsFromVolume       bool
+	Ephemeral             int  // GiB
+	Destroyed             bool // by its own host, which took it for evacuated
 	Updated               time.Time
 	leftoverHost          string // has its guest from a failed rebuild
 }
@@ -105,13 +107,32 @@ func (c *Cloud) failRebuild(i *Instance, host string) string {
 // StartCompute simulates a start of a host's nova-compute.
 func (c *Cloud) StartCompute(name string) { c.Change(func() { c.startCompute(name) }) }
 
-// startCompute closes only the last open migration of each instance, as Nova does.
+func (m *Migration) isOpenEvacuation() bool {
+	return !m.Live && slices.Contains([]string{"accepted", "pre-migrating", "done"}, m.Status)
+}
+
+// CloseEvacuations simulates the manual's change of Nova's database.
+func (c *Cloud) CloseEvacuations(id string) {
+	c.Change(func() {
+		for _, m := range c.Migrations {
+			if m.Instance == id && m.isOpenEvacuation() {
+				m.Status = "error"
+			}
+		}
+	})
+}
+
+// startCompute closes only the last open evacuation of each instance, and destroys the guest even
+// if the instance has not left, as Nova does.
 func (c *Cloud) startCompute(name string) {
 	last := map[string]*Migration{}
 	for _, m := range c.Migrations {
-		if m.Source == name && slices.Contains([]string{"accepted", "pre-migrating", "done"}, m.Status) {
+		if m.Source == name && m.isOpenEvacuation() {
 			last[m.Instance] = m
 		}
+	}
+	for _, i := range c.Instances {
+		i.Destroyed = i.Destroyed || i.Host == name && last[i.ID] != nil
 	}
 	for _, m := range last {
 		m.Status, m.Updated = "completed", time.Now()

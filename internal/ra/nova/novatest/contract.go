@@ -25,6 +25,7 @@ const (
 	FailedClaims    Fault = "claim" // the destination lacks capacity
 	FailedStarts    Fault = "spawn" // the driver cannot start the guest
 	FailedSaves     Fault = "save"  // the guest has started, but the instance cannot be saved
+	KeptGuests      Fault = "keep"  // a nova-compute that starts finds its earlier guests, as with libvirt
 )
 
 // Backend is a Nova at /compute/v2.1, with the Keystone and Glance of a Cloud.
@@ -35,6 +36,10 @@ type Backend interface {
 	// Boot returns the ID of a new instance, which becomes active on a host.
 	Boot(t *testing.T, host string) string
 	SetFault(t *testing.T, f Fault, on bool)
+	// HasGuest reports whether an instance's own host has its guest.
+	HasGuest(t *testing.T, host, id string) bool
+	// CloseEvacuations changes an instance's records in the database, as the manual describes.
+	CloseEvacuations(t *testing.T, id string)
 }
 
 // RunContract checks the behavior of Nova that package nova relies on. It runs against both the
@@ -54,6 +59,10 @@ func RunContract(t *testing.T, b Backend) {
 		{"cycle", (*contract).checkCycle}, {"states", (*contract).checkStates}, {"destination-dies", (*contract).checkDestinationDies},
 		{"dropped", (*contract).checkDropped}, {"no-host", (*contract).checkNoHost}, {"cell-down", (*contract).checkCellDown},
 		{"failed-start", (*contract).checkFailedStart}, {"failed-save", (*contract).checkFailedSave},
+		{"return-interrupted", (*contract).checkReturnAfterInterruption},
+		{"return-dropped", (*contract).checkReturnAfterDrop},
+		{"return-failed", (*contract).checkReturnAfterFailure},
+		{"return-remedied", (*contract).checkReturnAfterRemedy},
 	} {
 		t.Run(clause.name, func(t *testing.T) {
 			c := &contract{T: t, backend: b, client: client, source: clause.name + "-1", destination: clause.name + "-2", since: time.Now()}
@@ -171,7 +180,8 @@ func (c *contract) fence(host string) {
 
 // retireHosts keeps later clauses from using this one's hosts.
 func (c *contract) retireHosts() {
-	for _, f := range []Fault{StalledRebuilds, DroppedRequests, CellDown, FailedClaims, FailedStarts, FailedSaves} {
+	for _, f := range []Fault{StalledRebuilds, DroppedRequests, CellDown, FailedClaims, FailedStarts, FailedSaves,
+		KeptGuests} {
 		c.backend.SetFault(c.T, f, false)
 	}
 	for _, host := range c.hosts {

@@ -2,6 +2,7 @@ package novatest
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 )
@@ -34,6 +35,12 @@ func (s *simulated) Boot(_ *testing.T, host string) string {
 	return id
 }
 
+func (s *simulated) HasGuest(_ *testing.T, host, id string) bool {
+	return slices.ContainsFunc(s.Instances, func(i *Instance) bool { return i.ID == id && i.Host == host && !i.Destroyed })
+}
+
+func (s *simulated) CloseEvacuations(_ *testing.T, id string) { s.Cloud.CloseEvacuations(id) }
+
 func (s *simulated) SetFault(_ *testing.T, f Fault, on bool) {
 	s.Change(func() {
 		switch f {
@@ -45,6 +52,7 @@ func (s *simulated) SetFault(_ *testing.T, f Fault, on bool) {
 			s.DropRequests = on
 		case CellDown:
 			s.CellDown = on
+		case KeptGuests: // always
 		default:
 			if s.rebuildFault = ""; on {
 				s.rebuildFault = f
