@@ -81,8 +81,8 @@ func refused(err error) bool {
 	return errors.As(err, &op) && op.Op == "remote error"
 }
 
-// takeKeys stores what a member gave.
-func (s *Server) takeKeys(keys [][]byte) {
+// StoreKeys stores what a member gave.
+func (s *Server) StoreKeys(keys [][]byte) {
 	if s.cfg.TakeKeys == nil {
 		return
 	}

@@ -1,6 +1,7 @@
 package remote
 
 import (
+	"cmp"
 	"time"
 
 	"mainstay/agent"
@@ -24,7 +25,7 @@ type Line struct {
 }
 
 // NewLine makes the line that an operation asks for; see Links.Run. server feeds the Server, and
-// passes a []secret.Secret to its StoreSecrets.
+// passes a []secret.Secret to its StoreSecrets, and a [][]byte to its StoreKeys.
 func NewLine(c agent.Call, term uint64, id string, tolerance time.Duration, server func(host.Completion)) *Line {
 	x := &Line{link: newLink(c, term, id), server: server}
 	x.link.tolerance.Store(int64(tolerance))
@@ -33,6 +34,12 @@ func NewLine(c agent.Call, term uint64, id string, tolerance time.Duration, serv
 
 // SetTolerance is Links.SetTolerance.
 func (x *Line) SetTolerance(t time.Duration) { x.link.setTolerance(t) }
+
+// SendKeys begins Links.ShareKeys.
+func (x *Line) SendKeys(keys [][]byte) { x.link.session.say(order{Keys: keys}) }
+
+// HasKeys reports whether the remote node has confirmed these keys.
+func (x *Line) HasKeys(keys [][]byte) bool { return x.link.keys == markOf(keys) }
 
 // ReportsOverdue tells whether Overdue precedes the loss of this connection.
 func (x *Line) ReportsOverdue() bool { return x.link.reportsOverdue() }
@@ -85,15 +92,20 @@ func (x *Line) Carry(tell func(any)) bool {
 		if err != nil {
 			panic("remote: cannot decode a locally encoded request: " + err.Error())
 		}
+		if o.Keys != nil {
+			x.server(o.Keys)
+		}
 		if o.Secrets != nil {
 			x.server(o.Secrets)
 		}
 		x.server(asked{there, orders[0].Seq, o})
 	}
 	if len(told) > 0 && here.take(told[0]) {
-		if _, err := x.link.hear(told[0].Body, tell); err != nil {
+		n, err := x.link.hear(told[0].Body, tell)
+		if err != nil {
 			panic("remote: cannot decode a locally encoded report: " + err.Error())
 		}
+		x.link.keys = cmp.Or(n.Keys, x.link.keys)
 		here.release(told[0].Seq)
 		there.take(frame{Ack: told[0].Seq})
 	}

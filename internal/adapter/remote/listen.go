@@ -106,7 +106,7 @@ func (s *Server) speak(ctx context.Context, c net.Conn) error {
 			s.cfg.Log.Error("cannot decode a request from the cluster", "error", err)
 		}
 		if o.Keys != nil {
-			s.takeKeys(o.Keys) // here, since a disk may take its time
+			s.StoreKeys(o.Keys) // here, since a disk may take its time
 		}
 		s.StoreSecrets(o.Secrets)
 		s.cfg.Host.Inject(asked{w.session, seq, o})

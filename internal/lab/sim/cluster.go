@@ -49,6 +49,8 @@ type Options struct {
 	Stepwise bool
 	// Services has daemons run their services, and agents call the cluster; see site.
 	Services bool
+	// hostServices, if set, starts further services in each daemon, on a model of what they examine.
+	hostServices func(*nodeServices)
 	// BootTime is how long a machine takes from power to its daemon.
 	BootTime time.Duration
 	// RebootTime is how long a machine that is rebooted, as by a fence device, has no

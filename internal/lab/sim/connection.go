@@ -130,7 +130,7 @@ func (x *connection) passes() bool {
 }
 
 // reaches tells whether an executor would answer.
-func (x *connection) reaches() bool { return x.passes() && x.post().daemon != nil }
+func (x *connection) reaches() bool { return x.passes() && x.post().daemon != nil && x.authenticates() }
 
 // carries tells whether the link is whole.
 func (x *connection) carries() bool {
@@ -156,7 +156,9 @@ func (x *connection) dial(limit time.Duration) {
 		}
 		o := x.post()
 		x.state, x.executor, x.heard, o.holder, o.fenced = linked, o.life, w.Now, x, Fencing{}
-		x.links++
+		if x.links++; x.links == 1 {
+			x.sendKeys()
+		}
 		x.stir()
 		x.watch(x.links)
 	}

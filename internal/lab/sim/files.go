@@ -132,9 +132,6 @@ func (k keyFiles) DeletePrevious() error {
 	return nil
 }
 
-// Share implements rekey.Host. Simulated connections to remote nodes use no key.
-func (k keyFiles) Share(context.Context) []string { return nil }
-
 // InUse implements rekey.Host.
 func (k keyFiles) InUse() [][]byte { return k.keys }
 

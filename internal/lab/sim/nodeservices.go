@@ -36,6 +36,7 @@ type nodeServices struct {
 	*program
 	loop    *node.Loop
 	list    *nodelist
+	remotes *connections
 	started time.Time
 	keys    [][]byte
 	inbox   []host.Completion
@@ -50,13 +51,14 @@ type nodeServices struct {
 	links      *linkcheck.Checker
 	tasks      *transfer.Collector[procedure.Task]
 	procedures *procedures.Service
+	findings   func() ops.Findings // nil unless the readiness checks run
 }
 
 func runDirectly(work func()) { work() }
 
 // newNodeServices creates what the event loop needs, and adds it to the setup.
 func newNodeServices(list *nodelist, setup *node.Setup, remotes *connections) (s *nodeServices, err error) {
-	s = &nodeServices{program: list.m.daemonProgram(), list: list, started: list.m.Wall()}
+	s = &nodeServices{program: list.m.daemonProgram(), list: list, remotes: remotes, started: list.m.Wall()}
 	if s.keys, err = (keyFiles{s}).Read(); err != nil {
 		return nil, err
 	}
@@ -85,6 +87,9 @@ func (s *nodeServices) start(loop *node.Loop) {
 			Log: s.bus.Log, CIB: s.cib, Available: func(map[string]string) bool { return s.machine.hasCarrier() },
 			Cleanup: func(ctx context.Context, r ops.Cleanup) error { return s.submit(ctx, r) }})
 	})
+	if start := s.list.c.opts.hostServices; start != nil {
+		start(s)
+	}
 	observe, first := loop.Publish, loop.State()
 	loop.Publish = func(state engine.State, events []engine.Event) {
 		observe(state, events)
@@ -143,7 +148,10 @@ func (s *nodeServices) do(ctx context.Context, user string, request ops.Request)
 		return nil, s.removeNode(ctx, user, r)
 	case ops.StartProcedure:
 		return s.procedures.Start(ctx, user, r)
-	case ops.ReadFindings: // the readiness checks examine a real host
+	case ops.ReadFindings:
+		if s.findings != nil {
+			return s.findings(), nil
+		}
 		return ops.Findings{}, nil
 	}
 	return nil, s.submit(ctx, request)

@@ -45,7 +45,7 @@ func (w *World) addOutpost(name, maker string, bootTime time.Duration) *outpost 
 func (o *outpost) serve(m *Machine, sameBoot bool) (Daemon, error) {
 	daemon := m.daemonProgram()
 	files := &secret.Retrying{Disk: secretFiles{daemon}, AfterFunc: daemon.AfterFunc}
-	s := remote.NewServer(remote.ServerConfig{Host: m, Parallel: 4,
+	s := remote.NewServer(remote.ServerConfig{Host: m, Parallel: 4, TakeKeys: o.storeKeys,
 		Runner: runner.Config{Exists: m.Exists, Secrets: files}, Secrets: files,
 		Watchdog: o.guarded, Records: o, Restarted: sameBoot, Boot: fmt.Sprint(m.boots), Log: slog.New(&storyHandler{m.world, m.Name, m.world.log})})
 	return executor{s, o}, s.Begin()
@@ -72,6 +72,8 @@ func (x executor) Feed(c host.Completion) {
 	switch c := c.(type) {
 	case []secret.Secret:
 		x.StoreSecrets(c)
+	case [][]byte:
+		x.StoreKeys(c)
 	case node.Stop:
 		x.Server.Feed(remote.Leave{})
 	case node.Call:

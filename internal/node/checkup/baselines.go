@@ -30,7 +30,7 @@ func (s *Service) loadBaselines() *baselineKeeper {
 
 // update returns since when each inspected primitive is unchanged.
 func (k *baselineKeeper) update(root *cib.Elem, inspections map[string]ops.Inspection) (since map[string]int64) {
-	s := doctor.Surroundings{CIB: root, NodeID: k.cfg.Self.ID.String(), Now: time.Now(), Inspections: inspections,
+	s := doctor.Surroundings{CIB: root, NodeID: k.cfg.Self.ID.String(), Now: k.now(), Inspections: inspections,
 		SecretVersion: k.cfg.SecretVersion}
 	for _, served := range k.listServed() { // a slow clock must not date a change before a known probe
 		if s.Now.Unix() <= served.At.Unix() {

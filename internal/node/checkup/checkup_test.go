@@ -19,6 +19,7 @@ import (
 	"mainstay/fence"
 	"mainstay/internal/adapter/runner"
 	"mainstay/internal/check/bustest"
+	"mainstay/internal/node/platform"
 	"mainstay/member"
 	"mainstay/ops"
 )
@@ -266,4 +267,8 @@ func TestCheckUnit(t *testing.T) {
 			t.Errorf("%s: %s, want %s", unit, got, want)
 		}
 	}
+}
+
+func sleep(ctx context.Context, d time.Duration, wake platform.Signal) bool {
+	return platform.Sleep(ctx, platform.Real{}, d, wake)
 }

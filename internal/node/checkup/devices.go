@@ -60,10 +60,10 @@ type pass struct {
 // checkDevices is woken after each round of facts, and by the other members' messages.
 func (s *Service) checkDevices(ctx context.Context) {
 	c := deviceChecker{Service: s, schedules: map[string]schedule{}}
-	for sleep(ctx, reportLifetime, s.wakeDevice) {
-		for !c.checkDue(ctx) && sleep(ctx, jitter(yieldPause), nil) {
+	for s.sleep(ctx, reportLifetime, s.wakeDevice) {
+		for !c.checkDue(ctx) && s.sleep(ctx, s.jitter(yieldPause), nil) {
 		}
-		if !sleep(ctx, settleTime/4, nil) {
+		if !s.sleep(ctx, settleTime/4, nil) {
 			return
 		}
 	}
@@ -81,13 +81,13 @@ func (c *deviceChecker) checkDue(ctx context.Context) bool {
 		p.self = p.Fencing.Nodes[i]
 	}
 	digests, wanted, complete := p.DeviceDigests(p.state.CIB), map[string]bool{}, true
-	for _, d := range p.Fencing.At(time.Now().Unix(), &p.self).Devices {
+	for _, d := range p.Fencing.At(c.now().Unix(), &p.self).Devices {
 		if wanted[d.ID] = c.shouldCheck(p, d, digests[d.ID]); !wanted[d.ID] {
 			continue
 		}
 		c.noteFailures(d.ID, digests[d.ID])
 		inputs, last := digests[d.ID]+c.secretVersions(d)+p.refresh, c.schedules[d.ID]
-		due := inputs != last.inputs || !time.Now().Before(last.due) || last.failures > 0 && last.ring != p.state.View.Ring
+		due := inputs != last.inputs || !c.now().Before(last.due) || last.failures > 0 && last.ring != p.state.View.Ring
 		if due && !p.state.Reserved { // that may last, so a refresh does not wait for it
 			complete = c.check(ctx, p, d, digests[d.ID], inputs) && complete
 		}
@@ -178,7 +178,7 @@ func (c *deviceChecker) check(ctx context.Context, p pass, d fence.Device, diges
 		pause = min(pause, firstRetry<<min(next.failures-1, 10))
 		c.cfg.Log.Warn("fence device check failed", "event", "doctor", "device", d.ID, "error", result.Error, "targets", result.Problems)
 	}
-	next.due = time.Now().Add(jitter(pause))
+	next.due = c.now().Add(c.jitter(pause))
 	c.schedules[d.ID] = next
 
 	c.mu.Lock()
@@ -201,12 +201,12 @@ func (c *deviceChecker) fencingLikely() bool {
 // claim reports whether this node may check a device now.
 func (c *deviceChecker) claim(ctx context.Context, device string) bool {
 	holder := func() member.NodeID {
-		if x := c.claims[device]; time.Now().Before(x.until) {
+		if x := c.claims[device]; c.now().Before(x.until) {
 			return x.node
 		}
 		return 0
 	}
-	ctx, cancel := context.WithTimeout(ctx, claimWait)
+	ctx, cancel := c.cfg.Bus.WithTimeout(ctx, claimWait)
 	defer cancel()
 	for c.await(ctx, func() bool { return holder() == 0 || holder() == c.cfg.Self.ID }) {
 		// A claim of this node may be one whose release is still on its way, so it starts afresh.

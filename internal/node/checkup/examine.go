@@ -5,7 +5,6 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
-	"time"
 
 	"mainstay/doctor"
 	"mainstay/doctor/inspection"
@@ -20,8 +19,8 @@ func (s *Service) Examine(ctx context.Context, node string) ([]ops.ResourceProbl
 	s.mu.Unlock()
 	var request doctor.RemoteRequest
 	s.cfg.Background(func() {
-		request.Inspection = doctor.PlanInspection(root, time.Now(), node, reports)
-		request.Needs = slices.DeleteFunc(doctor.Require(root, time.Now()).Resources, func(n doctor.Need) bool {
+		request.Inspection = doctor.PlanInspection(root, s.now(), node, reports)
+		request.Needs = slices.DeleteFunc(doctor.Require(root, s.now()).Resources, func(n doctor.Need) bool {
 			isSubject := func(x inspection.Subject) bool { return x.ID == n.Call.Rsc }
 			return !slices.ContainsFunc(request.Inspection.Subjects, isSubject)
 		})

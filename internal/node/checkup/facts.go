@@ -2,13 +2,14 @@ package checkup
 
 import (
 	"context"
-	"math/rand/v2"
+	"hash/crc32"
 	"slices"
 	"time"
 
 	"mainstay/cib"
 	"mainstay/doctor"
 	"mainstay/engine"
+	"mainstay/internal/node/platform"
 	"mainstay/member"
 	"mainstay/ops"
 )
@@ -22,19 +23,17 @@ const (
 )
 
 // sleep returns false if ctx ended. A nil interrupt never interrupts.
-func sleep(ctx context.Context, d time.Duration, interrupt <-chan struct{}) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-	case <-timer.C:
-	case <-interrupt:
-	}
-	return ctx.Err() == nil
+func (s *Service) sleep(ctx context.Context, d time.Duration, interrupt platform.Signal) bool {
+	return platform.Sleep(ctx, s.cfg.Bus, d, interrupt)
 }
 
+func (s *Service) now() time.Time { return s.cfg.Bus.Now() }
+
 // jitter keeps the members from acting in step.
-func jitter(d time.Duration) time.Duration { return d - rand.N(d/5+1) }
+func (s *Service) jitter(d time.Duration) time.Duration {
+	const steps = 1000
+	return d - d/5/steps*time.Duration(crc32.ChecksumIEEE([]byte(s.cfg.Bus.NewID()))%steps)
+}
 
 // gatherer is the state of the goroutine that gathers the local facts.
 type gatherer struct {
@@ -48,13 +47,14 @@ type gatherer struct {
 
 func (s *Service) gatherFacts(ctx context.Context) {
 	g := gatherer{Service: s}
-	for next := time.Duration(0); sleep(ctx, next, s.wakeFacts) && sleep(ctx, min(max(settleTime, dutyCycle*g.took), rejoinGrace/2), nil); {
+	for next := time.Duration(0); s.sleep(ctx, next, s.wakeFacts) &&
+		s.sleep(ctx, min(max(settleTime, dutyCycle*g.took), rejoinGrace/2), nil); {
 		select {
 		case <-s.wakeFacts: // this round covers it
 		default:
 		}
 		g.gather()
-		if next = jitter(roundInterval); !g.deviceLost.IsZero() && !g.alarmRaised {
+		if next = s.jitter(roundInterval); !g.deviceLost.IsZero() && !g.alarmRaised {
 			next = deviceAlarmDelay
 		}
 	}
@@ -62,18 +62,18 @@ func (s *Service) gatherFacts(ctx context.Context) {
 
 func (g *gatherer) gather() {
 	g.mu.Lock()
-	now, refresh, stall := g.state, g.refresh, g.stalls.longest(time.Now())
+	now, refresh, stall := g.state, g.refresh, g.stalls.longest(g.now())
 	g.mu.Unlock()
 	if g.took = 0; !now.Synced || now.CIB == nil {
 		return
 	}
 	if conf, registered := now.CIB.Child("configuration"), cib.Registered(now.CIB); conf != g.configuration || registered != g.registered {
-		began := time.Now()
+		began := g.now()
 		g.cfg.Background(func() {
 			r := doctor.Require(now.CIB, began)
 			g.requirements = &r
 		})
-		g.configuration, g.registered, g.took = conf, registered, time.Since(began)
+		g.configuration, g.registered, g.took = conf, registered, g.now().Sub(began)
 	}
 	state := g.cfg.State()
 	facts := describeNode(state)
@@ -135,8 +135,8 @@ func (g *gatherer) reviewQuorumDevice(s *ops.State) {
 		}
 		g.deviceLost, g.alarmRaised = time.Time{}, false
 	case g.deviceLost.IsZero():
-		g.deviceLost = time.Now()
-	case !g.alarmRaised && time.Since(g.deviceLost) >= deviceAlarmDelay:
+		g.deviceLost = g.now()
+	case !g.alarmRaised && g.now().Sub(g.deviceLost) >= deviceAlarmDelay:
 		g.alarmRaised = true
 		g.cfg.Raise(engine.RaiseAlarm{Alarm: ops.Alarm{Kind: deviceAlarm, Source: d.Host,
 			Text: "the quorum device is unreachable, so a node failure can cause a loss of quorum", Remedy: `run "mainstay doctor"`}})

@@ -35,7 +35,7 @@ func (s *Service) Facts(state *ops.State) (facts *ops.Facts) {
 	takeover := s.state.Capabilities.Takeover
 	s.mu.Unlock()
 	s.cfg.Background(func() {
-		facts = doctor.Combine(state, time.Now(), reports, func(node string) fence.Arming { return arming[node].Arming })
+		facts = doctor.Combine(state, s.now(), reports, func(node string) fence.Arming { return arming[node].Arming })
 		facts.MovesOnSuspicion = takeover
 		facts.Detection = doctor.DescribeDetection(state, power, tolerance > 0)
 	})
@@ -51,7 +51,7 @@ func (s *Service) Findings() (out ops.Findings) {
 	e := &s.evaluation
 	e.running.Lock()
 	defer e.running.Unlock()
-	state, began := *s.cfg.State(), time.Now()
+	state, began := *s.cfg.State(), s.now()
 	if state.CIB == nil {
 		return doctor.Unavailable(began, "this node has no configuration yet", "Wait until it has joined the cluster.")
 	}
@@ -59,7 +59,7 @@ func (s *Service) Findings() (out ops.Findings) {
 	s.cfg.Background(func() { out = doctor.Diagnose(&state, began) })
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.last, e.took = out, time.Since(began)
+	e.last, e.took = out, s.now().Sub(began)
 	return out
 }
 
@@ -68,26 +68,26 @@ func (s *Service) Findings() (out ops.Findings) {
 func (s *Service) RecentFindings(ctx context.Context) ops.Findings {
 	e := &s.evaluation
 	e.mu.Lock()
-	if e.pending == nil && (e.took < cheapEvaluation || time.Since(e.last.At) > min(dutyCycle*e.took, recentAge/2)) {
+	if e.pending == nil && (e.took < cheapEvaluation || s.now().Sub(e.last.At) > min(dutyCycle*e.took, recentAge/2)) {
 		done := make(chan struct{})
 		e.pending = done
-		go func() {
+		s.cfg.Bus.Go(func() {
 			defer close(done)
 			s.Findings()
 			e.mu.Lock()
 			defer e.mu.Unlock()
 			e.pending = nil
-		}()
+		})
 	}
 	pending := e.pending
 	e.mu.Unlock()
 	if pending != nil {
-		sleep(ctx, recentWait, pending)
+		s.sleep(ctx, recentWait, pending)
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if time.Since(e.last.At) > recentAge {
-		return doctor.Unavailable(time.Now(), "the evaluation is still running", `Run "mainstay doctor", which waits for it.`)
+	if s.now().Sub(e.last.At) > recentAge {
+		return doctor.Unavailable(s.now(), "the evaluation is still running", `Run "mainstay doctor", which waits for it.`)
 	}
 	return e.last
 }

@@ -13,6 +13,7 @@ import (
 	"mainstay/cib"
 	"mainstay/doctor"
 	"mainstay/doctor/inspection"
+	"mainstay/internal/node/platform"
 	"mainstay/member"
 )
 
@@ -39,7 +40,7 @@ type inspector struct {
 
 func (s *Service) inspectResources(ctx context.Context) {
 	in := inspector{Service: s, proofs: s.loadProofs(), baselines: s.loadBaselines()}
-	for pause := roundInterval; sleep(ctx, pause, s.wakeInspection) && sleep(ctx, settleTime, nil); {
+	for pause := roundInterval; s.sleep(ctx, pause, s.wakeInspection) && s.sleep(ctx, settleTime, nil); {
 		select {
 		case <-s.wakeInspection: // this round covers it
 		default:
@@ -51,8 +52,8 @@ func (s *Service) inspectResources(ctx context.Context) {
 		}
 		// The cheaper of two rounds leaves out the programs that run only now and then.
 		usual := min(previous, in.cost)
-		pause = jitter(min(max(roundInterval, inspectionShare*usual), maxInspectionPause))
-		sleep(ctx, min(dutyCycle*usual, busyPatience), nil)
+		pause = s.jitter(min(max(roundInterval, inspectionShare*usual), maxInspectionPause))
+		s.sleep(ctx, min(dutyCycle*usual, busyPatience), nil)
 	}
 }
 
@@ -92,13 +93,17 @@ func (in *inspector) inspect(ctx context.Context) bool {
 		in.memory.Runs, in.remoteMemory, in.refreshed = nil, nil, refresh
 	}
 	in.proofs.observe()
-	began := time.Now()
+	began := in.now()
 	request, remoteRequests := in.plan(state.CIB, required, others)
-	planning := time.Since(began)
-	remotes := make(chan []doctor.RemoteReport, 1)
-	go func() { remotes <- in.inspectRemotes(ctx, remoteRequests, required.Digest) }()
+	planning := in.now().Sub(began)
+	var remoteReports []doctor.RemoteReport
+	done := platform.NewSignal()
+	in.cfg.Bus.Go(func() {
+		remoteReports = in.inspectRemotes(ctx, remoteRequests, required.Digest)
+		done.Notify()
+	})
 	inspected, cpu := in.run(ctx, request)
-	remoteReports := <-remotes
+	in.cfg.Bus.Wait(context.Background(), done)
 	if ctx.Err() != nil {
 		return in.postpone(refresh)
 	}
@@ -119,9 +124,9 @@ func (in *inspector) inspect(ctx context.Context) bool {
 // plan returns what this node and its remote nodes have to examine.
 func (in *inspector) plan(root *cib.Elem, required *doctor.Requirements, reports doctor.Reports) (own inspection.Request, remotes []doctor.RemoteRequest) {
 	in.cfg.Background(func() {
-		remotes = required.PlanRemoteInspections(root, time.Now(), in.cfg.Self.Name, reports)
+		remotes = required.PlanRemoteInspections(root, in.now(), in.cfg.Self.Name, reports)
 		reports[in.cfg.Self.ID] = doctor.Report{Remotes: reports[in.cfg.Self.ID].Remotes}
-		own = doctor.PlanInspection(root, time.Now(), in.cfg.Self.Name, reports)
+		own = doctor.PlanInspection(root, in.now(), in.cfg.Self.Name, reports)
 	})
 	var addresses, names []string
 	for _, link := range in.cfg.State().Links {
@@ -156,11 +161,11 @@ func describeFailure(request inspection.Request, err error) map[string]inspectio
 // postpone answers a request to repeat all checks with the earlier results if the node stays busy.
 func (in *inspector) postpone(refresh string) bool {
 	if in.busySince.IsZero() {
-		in.busySince = time.Now()
+		in.busySince = in.now()
 	}
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	if time.Since(in.busySince) > busyPatience && in.inspected != refresh {
+	if in.now().Sub(in.busySince) > busyPatience && in.inspected != refresh {
 		in.inspected = refresh
 		in.publish()
 	}

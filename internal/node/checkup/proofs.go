@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"maps"
 	"os"
-	"time"
 
 	"mainstay/cib"
 	"mainstay/doctor"
@@ -63,7 +62,7 @@ func (k *proofKeeper) observe() {
 // conclude returns the proofs that hold, and saves the ledger if it has changed.
 func (k *proofKeeper) conclude(root *cib.Elem, inspections map[string]ops.Inspection) (proofs map[string]ops.Proof) {
 	k.cfg.Background(func() {
-		proofs = k.ledger.Conclude(doctor.Surroundings{CIB: root, NodeID: k.cfg.Self.ID.String(), Now: time.Now(), Inspections: inspections, SecretVersion: k.cfg.SecretVersion})
+		proofs = k.ledger.Conclude(doctor.Surroundings{CIB: root, NodeID: k.cfg.Self.ID.String(), Now: k.now(), Inspections: inspections, SecretVersion: k.cfg.SecretVersion})
 	})
 	if k.cfg.ProofFile == "" || maps.Equal(k.saved, k.ledger.Proven) {
 		return proofs

@@ -9,6 +9,7 @@ import (
 	"mainstay/cib"
 	"mainstay/doctor"
 	"mainstay/doctor/inspection"
+	"mainstay/internal/node/platform"
 )
 
 // remoteTimeout ends before refreshTimeout, so that one silent remote node does not fail a refresh.
@@ -16,10 +17,10 @@ const remoteTimeout = 40 * time.Second
 
 // inspectRemotes sends all requests at the same time. A node that does not respond has no results.
 func (in *inspector) inspectRemotes(ctx context.Context, requests []doctor.RemoteRequest, requirements string) []doctor.RemoteReport {
-	ctx, cancel := context.WithTimeout(ctx, remoteTimeout)
+	ctx, cancel := in.cfg.Bus.WithTimeout(ctx, remoteTimeout)
 	defer cancel()
 	reports, memories := make([]doctor.RemoteReport, len(requests)), make([]inspection.Memory, len(requests))
-	var calls sync.WaitGroup
+	calls := platform.Group{Runtime: in.cfg.Bus}
 	for i, request := range requests {
 		request.Inspection.Memory = in.remoteMemory[request.Inspection.Node]
 		calls.Go(func() {

@@ -2,10 +2,10 @@ package checkup
 
 import (
 	"context"
-	"sync"
 	"time"
 
 	"mainstay/doctor"
+	"mainstay/internal/node/platform"
 	"mainstay/replicacheck"
 )
 
@@ -28,8 +28,9 @@ type replicaChecker struct {
 // checkReplicas is woken by changes of the CIB, and by requests to repeat the checks.
 func (s *Service) checkReplicas(ctx context.Context) {
 	c := replicaChecker{Service: s}
-	for pause := time.Duration(0); sleep(ctx, pause, s.wakeReplicas) && sleep(ctx, max(replicaPace, dutyCycle*c.took), nil); {
-		pause = time.Until(c.checkDue(ctx))
+	for pause := time.Duration(0); s.sleep(ctx, pause, s.wakeReplicas) &&
+		s.sleep(ctx, max(replicaPace, dutyCycle*c.took), nil); {
+		pause = c.checkDue(ctx).Sub(s.now())
 	}
 }
 
@@ -38,18 +39,18 @@ func (c *replicaChecker) checkDue(ctx context.Context) (next time.Time) {
 	c.mu.Lock()
 	state, refresh := c.state, c.refresh
 	c.mu.Unlock()
-	began := time.Now()
+	began := c.now()
 	if next, c.took = began.Add(reportLifetime), 0; !state.Synced || state.CIB == nil {
 		return next
 	}
 	var probes []replicacheck.Probe
 	c.cfg.Background(func() { probes = replicacheck.Probes(state.CIB, c.cfg.Self.Name, began) })
-	c.took = min(time.Since(began), settleTime/2)
+	c.took = min(c.now().Sub(began), settleTime/2)
 	repeat := refresh != c.refreshing
 	if repeat {
 		c.refreshing, c.refreshedAt = refresh, began
 	}
-	var checks sync.WaitGroup
+	checks := platform.Group{Runtime: c.cfg.Bus}
 	trackers := map[string]*replicacheck.Tracker{}
 	for _, p := range probes {
 		t := c.trackers[p.Primitive]
@@ -57,7 +58,7 @@ func (c *replicaChecker) checkDue(ctx context.Context) (next time.Time) {
 			t = new(replicacheck.Tracker)
 		}
 		if trackers[p.Primitive] == nil && (repeat || t.IsDue(p, began)) {
-			checks.Go(func() { t.Record(p, c.cfg.CheckReplica(ctx, p), time.Now()) })
+			checks.Go(func() { t.Record(p, c.cfg.CheckReplica(ctx, p), c.now()) })
 		}
 		trackers[p.Primitive] = t
 	}
@@ -72,7 +73,7 @@ func (c *replicaChecker) checkDue(ctx context.Context) (next time.Time) {
 		if due := trackers[p.Primitive].Due(); due.Before(next) {
 			next = due
 		}
-		waiting = waiting || result.Settling && time.Now().Before(deadline)
+		waiting = waiting || result.Settling && c.now().Before(deadline)
 	}
 	if waiting && deadline.Before(next) {
 		next = deadline

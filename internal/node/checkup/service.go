@@ -137,9 +137,9 @@ func New(cfg Config) *Service {
 
 // Run runs the checks until ctx ends.
 func (s *Service) Run(ctx context.Context) {
-	go s.checkDevices(ctx)
-	go s.checkReplicas(ctx)
-	go s.inspectResources(ctx)
+	s.cfg.Bus.Go(func() { s.checkDevices(ctx) })
+	s.cfg.Bus.Go(func() { s.checkReplicas(ctx) })
+	s.cfg.Bus.Go(func() { s.inspectResources(ctx) })
 	s.gatherFacts(ctx)
 }
 
@@ -153,7 +153,7 @@ func wake(c chan<- struct{}) {
 func (s *Service) handle(from member.NodeID, m message) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	now := time.Now()
+	now := s.now()
 	switch {
 	case m.Report != nil:
 		if m.Settling {
@@ -186,7 +186,7 @@ func (s *Service) Follow(now engine.State) {
 	defer s.mu.Unlock()
 	before := s.state
 	s.state = now
-	s.stalls.follow(before, now, time.Now())
+	s.stalls.follow(before, now, s.now())
 	if now.View.Ring != before.View.Ring {
 		s.startMembership(now.View)
 	}
@@ -209,7 +209,7 @@ func (s *Service) Follow(now engine.State) {
 func (s *Service) Recheck() { wake(s.wakeFacts) }
 
 func (s *Service) startMembership(v member.View) {
-	limit := time.Now().Add(rejoinGrace)
+	limit := s.now().Add(rejoinGrace)
 	for id, r := range s.reports {
 		if !v.Has(id) {
 			delete(s.reports, id)
@@ -229,10 +229,10 @@ func (s *Service) publish() {
 	}
 	s.own.Settling = s.own.Refreshed != s.replicasRefreshed
 	payload := bus.Encode(s.own)
-	if s.own.Report.Facts.Node == "" || bytes.Equal(payload, s.sent) && time.Since(s.sentAt) < repeatInterval {
+	if s.own.Report.Facts.Node == "" || bytes.Equal(payload, s.sent) && s.now().Sub(s.sentAt) < repeatInterval {
 		return
 	}
-	s.sent, s.sentAt = payload, time.Now()
+	s.sent, s.sentAt = payload, s.now()
 	s.topic.Send(s.own)
 }
 
@@ -247,7 +247,7 @@ func (s *Service) ReportedDLM(id member.NodeID) *ops.DLMFacts {
 func (s *Service) currentReports() doctor.Reports {
 	out := doctor.Reports{}
 	for id, r := range s.reports {
-		if time.Now().Before(r.expires) {
+		if s.now().Before(r.expires) {
 			out[id] = r.Report
 		}
 	}
@@ -263,9 +263,7 @@ func (s *Service) await(ctx context.Context, done func() bool) bool {
 		if ok {
 			return true
 		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
+		if !s.cfg.Bus.Wait(ctx, changed) {
 			return false
 		}
 	}
@@ -277,9 +275,9 @@ const refreshTimeout = 50 * time.Second
 // RepeatChecks has all members repeat their checks, and waits for this node and all others that
 // report at all.
 func (s *Service) RepeatChecks(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, refreshTimeout)
+	ctx, cancel := s.cfg.Bus.WithTimeout(ctx, refreshTimeout)
 	defer cancel()
-	id := fmt.Sprintf("%s.%d", s.cfg.Self.ID, time.Now().UnixNano())
+	id := fmt.Sprintf("%s.%d", s.cfg.Self.ID, s.now().UnixNano())
 	s.topic.Send(message{Refresh: id})
 	delivered, late := false, []string{s.cfg.Self.Name}
 	if s.await(ctx, func() bool {

@@ -157,8 +157,9 @@ func (c *Cluster) startWatchers(ctx context.Context, w *sbdwatch.Watcher) {
 	go c.learnRemoteHosts(ctx)
 	go c.watchAddresses(ctx)
 	go w.Supervise(ctx, func(s engine.SBDState) { c.host.Inject(s) })
-	go sbdwatch.ReportDiskIDs(ctx, c.CIB, func(ids engine.SBDDisks) { c.host.Inject(ids) })
-	go drbdwatch.Run(ctx, drbdwatch.Tools{Root: "/"}, drbdwatch.Config{Self: c.static.self, Log: c.config.Log, CIB: c.CIB, AwaitEvent: c.awaitEvent,
+	go w.ReportDiskIDs(ctx, c.CIB, func(ids engine.SBDDisks) { c.host.Inject(ids) })
+	go drbdwatch.Run(ctx, drbdwatch.Tools{Root: "/"}, drbdwatch.Config{Self: c.static.self, Log: c.config.Log,
+		Runtime: c.bus, CIB: c.CIB, AwaitEvent: c.awaitEvent,
 		SetAttribute: func(ctx context.Context, change ops.SetAttribute) error {
 			_, err := ask(ctx, c.host, node.Call{User: "root", Body: change})
 			return err

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"os"
 	"os/exec"
@@ -19,8 +20,17 @@ import (
 
 	"mainstay/cib"
 	"mainstay/drbd"
+	"mainstay/internal/node/platform"
 	"mainstay/ops"
 )
+
+// Host is Tools, except in the simulator.
+type Host interface {
+	Loaded() bool
+	Run(ctx context.Context, program string, args ...string) (string, error)
+	ListResources(ctx context.Context) ([]drbd.Resource, error)
+	FollowEvents(ctx context.Context, events io.Writer)
+}
 
 // Tools runs DRBD's programs. Root is the root directory of the file system.
 type Tools struct{ Root string }
@@ -38,7 +48,8 @@ func (t Tools) Loaded() bool {
 	return err == nil
 }
 
-func (t Tools) run(ctx context.Context, program string, args ...string) (string, error) {
+// Run returns the output of a program.
+func (t Tools) Run(ctx context.Context, program string, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, drbdTimeout)
 	defer cancel()
 	var said bytes.Buffer
@@ -53,7 +64,7 @@ func (t Tools) run(ctx context.Context, program string, args ...string) (string,
 
 // ListResources returns the resources that are up. The list is nil only after an error.
 func (t Tools) ListResources(ctx context.Context) ([]drbd.Resource, error) {
-	text, err := t.run(ctx, "drbdsetup", "events2", "--now", "--statistics")
+	text, err := t.Run(ctx, "drbdsetup", "events2", "--now", "--statistics")
 	if err != nil {
 		return nil, err
 	}
@@ -66,7 +77,8 @@ func (t Tools) ListResources(ctx context.Context) ([]drbd.Resource, error) {
 // stateCache knows the state of DRBD. It asks only when DRBD has told of a change, or for
 // the progress of a resource that is not whole.
 type stateCache struct {
-	Tools
+	Host
+	runtime            platform.Runtime
 	listening, current atomic.Bool
 	seen               []drbd.Seen
 	at                 time.Time
@@ -78,21 +90,25 @@ func (w *stateCache) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// listen follows DRBD's events until their program ends. It begins by printing the present state.
-func (w *stateCache) listen(ctx context.Context) {
-	c := exec.CommandContext(ctx, filepath.Join(w.Root, "sbin/drbdsetup"), "events2")
-	c.Stdout, c.SysProcAttr = w, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+// FollowEvents copies DRBD's events until their program ends. It begins by printing the present state.
+func (t Tools) FollowEvents(ctx context.Context, events io.Writer) {
+	c := exec.CommandContext(ctx, filepath.Join(t.Root, "sbin/drbdsetup"), "events2")
+	c.Stdout, c.SysProcAttr = events, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	_ = c.Run() // look starts it again, and finds what is wrong
+}
+
+func (w *stateCache) listen(ctx context.Context) {
+	w.FollowEvents(ctx, w)
 	w.current.Store(false)
 	w.listening.Store(false)
 }
 
 func (w *stateCache) look(ctx context.Context) ([]drbd.Seen, error) {
 	if !w.listening.Swap(true) {
-		go w.listen(ctx)
+		w.runtime.Go(func() { w.listen(ctx) })
 	}
 	moving := slices.ContainsFunc(w.seen, func(s drbd.Seen) bool { return s.Moving() })
-	if w.current.Swap(true) && (!moving || time.Since(w.at) < drbdProgress) {
+	if w.current.Swap(true) && (!moving || w.runtime.Now().Sub(w.at) < drbdProgress) {
 		return w.seen, nil
 	}
 	list, err := w.ListResources(ctx)
@@ -100,10 +116,10 @@ func (w *stateCache) look(ctx context.Context) ([]drbd.Seen, error) {
 		w.current.Store(false)
 		return nil, err
 	}
-	w.seen, w.at = make([]drbd.Seen, len(list)), time.Now()
+	w.seen, w.at = make([]drbd.Seen, len(list)), w.runtime.Now()
 	for i, r := range list {
 		if w.seen[i].Resource = r; r.Apart() {
-			w.seen[i].Generations, _ = w.run(ctx, "drbdadm", "get-gi", r.Name) // without a disk there are none
+			w.seen[i].Generations, _ = w.Run(ctx, "drbdadm", "get-gi", r.Name) // without a disk there are none
 		}
 	}
 	return w.seen, nil
@@ -111,8 +127,9 @@ func (w *stateCache) look(ctx context.Context) ([]drbd.Seen, error) {
 
 // Config is what Run needs from the daemon.
 type Config struct {
-	Self string // name of this node
-	Log  *slog.Logger
+	Runtime platform.Runtime
+	Self    string // name of this node
+	Log     *slog.Logger
 	// CIB returns the current CIB.
 	CIB func() *cib.Elem
 	// SetAttribute changes an attribute of this node.
@@ -122,14 +139,9 @@ type Config struct {
 }
 
 // Run carries out what a drbd.Keeper decides, until ctx ends.
-func Run(ctx context.Context, tools Tools, c Config) {
-	keeper, watch, told := drbd.Keeper{Self: c.Self}, stateCache{Tools: tools}, ""
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(drbdPace):
-		}
+func Run(ctx context.Context, tools Host, c Config) {
+	keeper, watch, told := drbd.Keeper{Self: c.Self}, stateCache{Host: tools, runtime: c.Runtime}, ""
+	for platform.Sleep(ctx, c.Runtime, drbdPace, nil) {
 		if !tools.Loaded() || c.CIB() == nil {
 			if len(watch.seen) > 0 && c.stepKeeper(ctx, &keeper, nil, tools) == nil { // the module was unloaded
 				watch.seen = nil
@@ -150,13 +162,13 @@ func Run(ctx context.Context, tools Tools, c Config) {
 	}
 }
 
-func (c Config) stepKeeper(ctx context.Context, keeper *drbd.Keeper, seen []drbd.Seen, tools Tools) error {
+func (c Config) stepKeeper(ctx context.Context, keeper *drbd.Keeper, seen []drbd.Seen, tools Host) error {
 	writes, calls := keeper.Step(c.CIB(), seen)
 	if err := c.writeAttributes(ctx, writes); err != nil {
 		return err
 	}
 	for _, args := range calls {
-		_, err := tools.run(ctx, "drbdadm", args...)
+		_, err := tools.Run(ctx, "drbdadm", args...)
 		c.Log.Warn("ran drbdadm to resolve a DRBD split brain at an operator's request", "event", "drbd", "drbdadm", strings.Join(args, " "), "error", err)
 	}
 	return nil

@@ -61,18 +61,36 @@ func Sleep(ctx context.Context, r Runtime, d time.Duration, wake Signal) bool {
 	return ctx.Err() == nil
 }
 
+// Group replaces sync.WaitGroup. Only one goroutine may call its methods.
+type Group struct {
+	Runtime Runtime
+	running []Signal
+}
+
+// Go starts work.
+func (g *Group) Go(work func()) {
+	done := NewSignal()
+	g.running = append(g.running, done)
+	g.Runtime.Go(func() {
+		work()
+		close(done)
+	})
+}
+
+// Wait returns when all work has ended.
+func (g *Group) Wait() {
+	for _, done := range g.running {
+		g.Runtime.Wait(context.Background(), done)
+	}
+}
+
 // ForEach calls work for all items concurrently, and returns when all calls have.
 func ForEach[T any](r Runtime, items []T, work func(T)) {
-	done := make(Signal, len(items))
+	calls := Group{Runtime: r}
 	for _, item := range items {
-		r.Go(func() {
-			work(item)
-			done.Notify()
-		})
+		calls.Go(func() { work(item) })
 	}
-	for range items {
-		r.Wait(context.Background(), done)
-	}
+	calls.Wait()
 }
 
 // Await calls start, and waits for the value that it delivers later. deliver may be called once.

@@ -13,6 +13,7 @@ import (
 	"mainstay/engine"
 	"mainstay/fence"
 	disks "mainstay/internal/adapter/sbd"
+	"mainstay/internal/node/platform"
 	"mainstay/sbd"
 )
 
@@ -20,18 +21,11 @@ const diskIDInterval = 2 * time.Second
 
 // ReportDiskIDs reports which SBD disks this node watches and would write, until ctx ends.
 // current returns the current CIB.
-func ReportDiskIDs(ctx context.Context, current func() *cib.Elem, report func(engine.SBDDisks)) {
-	tick := time.NewTicker(diskIDInterval)
-	defer tick.Stop()
+func (w *Watcher) ReportDiskIDs(ctx context.Context, current func() *cib.Elem, report func(engine.SBDDisks)) {
 	var config, registered *cib.Elem
 	var lists []string
 	var reported fence.DiskIDs
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
+	for platform.Sleep(ctx, w.runtime, diskIDInterval, nil) {
 		root := current()
 		if root == nil {
 			continue
@@ -44,14 +38,15 @@ func ReportDiskIDs(ctx context.Context, current func() *cib.Elem, report func(en
 				}
 			}
 		}
-		if ids := readDiskIDs(lists); ids != reported {
+		if ids := w.host.ReadDiskIDs(lists); ids != reported {
 			reported = ids
 			report(engine.SBDDisks(ids))
 		}
 	}
 }
 
-func readDiskIDs(lists []string) (ids fence.DiskIDs) {
+// ReadDiskIDs implements Host.
+func (localHost) ReadDiskIDs(lists []string) (ids fence.DiskIDs) {
 	ids.Watched = diskUUIDs(disks.WatchedDisks(sbdPid, disks.Running(sbdPid)))
 	for _, list := range lists {
 		paths := sbd.Devices(strings.ReplaceAll(list, ",", ";"))

@@ -17,6 +17,7 @@ import (
 
 	"mainstay/engine"
 	disks "mainstay/internal/adapter/sbd"
+	"mainstay/internal/node/platform"
 	"mainstay/sbd"
 )
 
@@ -30,6 +31,8 @@ type Watcher struct {
 	timeouts sbd.Timeouts  // on the disks
 	start    func() error
 	log      *slog.Logger
+	runtime  platform.Runtime
+	host     Host
 
 	configured bool      // the settings name disks
 	watchdog   bool      // and a watchdog
@@ -37,9 +40,15 @@ type Watcher struct {
 	reported   engine.SBDState
 }
 
+// New returns the Watcher of a node with disks, whose process is running. restart starts that again.
+func New(r platform.Runtime, h Host, log *slog.Logger, watchdog bool, t sbd.Timeouts, restart func() error) *Watcher {
+	return &Watcher{runtime: r, host: h, log: log, configured: true, watchdog: watchdog, start: restart,
+		timeouts: t, time: sbd.FenceTime(t.Msgwait), seen: r.Now()}
+}
+
 // Observe observes a watcher that this process does not start, if there is one.
 func Observe(log *slog.Logger) *Watcher {
-	w := &Watcher{log: log}
+	w := &Watcher{log: log, runtime: platform.Real{}, host: localHost{}}
 	if s, err := disks.LoadSettings(os.Getenv, disks.Files()); err == nil && len(s.Devices) > 0 { // otherwise state asks the process
 		w.configured, w.watchdog = true, s.Watchdog != sbd.NoWatchdog
 	}
@@ -59,11 +68,11 @@ func (w *Watcher) InitialState() engine.SBDState { return w.reported }
 // state is what the cluster has to know about the watcher with a process ID; 0 if none runs.
 func (w *Watcher) state(pid int) engine.SBDState {
 	if pid != 0 {
-		w.seen = time.Now()
-		return engine.SBDState{Unwatched: !w.configured && !disks.HasDisks(pid), LostDisks: disks.LostDisks(sbdPid, pid)}
+		w.seen = w.runtime.Now()
+		return engine.SBDState{Unwatched: !w.configured && !w.host.HasDisks(pid), LostDisks: w.host.LostDisks(pid)}
 	}
 	// A watcher that was killed leaves its PID file and an armed watchdog, which resets the node.
-	if _, err := os.Stat(sbdPid); err == nil && w.watchdog && time.Since(w.seen) < cmp.Or(w.time, time.Minute) {
+	if w.host.HasPIDFile() && w.watchdog && w.runtime.Now().Sub(w.seen) < cmp.Or(w.time, time.Minute) {
 		return w.reported
 	}
 	return engine.SBDState{Unwatched: true}
@@ -91,8 +100,6 @@ func Start(ctx context.Context, log *slog.Logger, s sbd.Settings, socket, node s
 	if len(s.Devices) == 0 {
 		return Observe(log), nil
 	}
-	w := &Watcher{log: log, configured: true, watchdog: s.Watchdog != sbd.NoWatchdog,
-		start: func() error { return startWatch(ctx, log, socket, node, s, disks.ResumeVariable+"=1") }}
 	if err := startWatch(ctx, log, socket, node, s); err != nil {
 		return nil, err
 	}
@@ -100,8 +107,8 @@ func Start(ctx context.Context, log *slog.Logger, s sbd.Settings, socket, node s
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the timeouts from the SBD disks: %w", err)
 	}
-	w.timeouts, w.time, w.seen = t, sbd.FenceTime(t.Msgwait), time.Now()
-	return w, nil
+	restart := func() error { return startWatch(ctx, log, socket, node, s, disks.ResumeVariable+"=1") }
+	return New(platform.Real{}, localHost{}, log, s.Watchdog != sbd.NoWatchdog, t, restart), nil
 }
 
 // startWatch returns when the disks are watched.
@@ -136,16 +143,9 @@ func (w *Watcher) Supervise(ctx context.Context, report func(engine.SBDState)) {
 	if !w.configured { // most nodes never have a watcher
 		every *= 10
 	}
-	tick := time.NewTicker(every)
-	defer tick.Stop()
 	said := ""
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
-		pid := disks.Running(sbdPid)
+	for platform.Sleep(ctx, w.runtime, every, nil) {
+		pid := w.host.FindProcess()
 		if s := w.state(pid); s != w.reported {
 			w.reported = s
 			report(s)
