@@ -47,6 +47,7 @@ type Log struct {
 	lines    int        // in the file
 	isOpen   bool       // the console is
 	over     []string   // sessions that ended
+	wasDC    bool       // in the last synced state
 	arrivals bus.Arrivals
 }
 
@@ -161,7 +162,12 @@ func (l *Log) follow(s engine.State) {
 	if joined && l.registry != nil { // every member: the coordinator may be the one that was away
 		l.queue.Add(l.registry.Share)
 	}
-	if joined && s.Coordinator == l.bus.Self && (l.isOpen || len(l.list) > 0) {
+	isDC := s.Coordinator == l.bus.Self
+	offers := joined && (isDC || l.wasDC) // the new DC may be the one that was away
+	if s.Synced {
+		l.wasDC = isDC
+	}
+	if offers && (l.isOpen || len(l.list) > 0) {
 		l.tell(entry{Open: l.isOpen, Missed: l.list[max(0, len(l.list)-maxShared):], Over: l.over[max(0, len(l.over)-maxShared):]})
 	}
 }
