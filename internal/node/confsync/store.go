@@ -51,7 +51,6 @@ func (s *lineageStore) read(path string) (l lineage) {
 func (s *lineageStore) save(l lineage) {
 	s.Queue(func() {
 		s.latest = &l
-		//wait: the queue runs this on another goroutine
 		if err := s.writeOrRetry(&l); err != nil {
 			s.Log.Warn("cannot save the history of the configuration file", "error", err)
 		}
@@ -84,9 +83,12 @@ func (s *lineageStore) write(l lineage) error {
 		return err
 	}
 	spare := filepath.Join(s.ConfigDir(), spareFile)
+	//wait: the queue runs this on another goroutine
 	if err = s.Bus.WriteFile(filepath.Join(s.StateDir, lineageFile), text); err == nil {
+		//wait: the queue runs this on another goroutine
 		_ = s.Bus.RemoveFile(spare) // there is rarely one, and load ignores an older one
 	} else if !s.Passive {
+		//wait: the queue runs this on another goroutine
 		return s.Bus.WriteFile(spare, text)
 	}
 	return err
