@@ -52,6 +52,7 @@ func (g *upgradeRig) checkCatchUp(t *testing.T, from, to string) {
 		cibsecret set app passwd %[1]s; mainstay console token %[1]s --look
 		echo primitive %[1]s ocf:test:owner | mainstay configure load -; mainstay wait
 		cibsecret set %[1]s passwd causes-a-restart; mainstay wait`, mark)
+	g.says(t, upgradeLimit, from, "1", "mainstay history | grep -c 'cibsecret; measured downtime: %s'", mark)
 	if err := g.StartDaemon(to); err != nil {
 		t.Fatal(err)
 	}
