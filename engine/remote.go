@@ -97,7 +97,8 @@ func (e *Engine) remoteIn(in Input) {
 	f := e.facts()
 	switch in := in.(type) {
 	case RemoteUp:
-		e.apply(e.remotes.Connected(f, remotes.Up(in)))
+		e.apply(e.remotes.Connected(f, remotes.Up{Node: in.Node, LRM: in.LRM, Again: in.Again, Arming: in.Arming,
+			Journal: in.Journal, Inherited: e.replica.InheritedAttributes()}))
 	case RemoteNews:
 		e.apply(e.remotes.Reported(f, in.Node, in.What))
 	case RemoteLeaves:

@@ -14,11 +14,16 @@ type savedAbsences struct {
 	value evidence.Absences
 	root  *cib.Elem
 	ring  member.RingID
+
+	inherited evidence.RemoteAttributes // from the previous daemon, until their nodes report
 }
+
+// InheritedAttributes returns the attributes of remote nodes that only the previous daemon knew.
+func (r *Replica) InheritedAttributes() evidence.RemoteAttributes { return r.absences.inherited }
 
 // restoreAbsences takes over what the previous daemon knew of the other nodes.
 func (r *Replica) restoreAbsences(a evidence.Absences) {
-	r.root = a.Restore(r.root)
+	r.root, r.absences.inherited = a.Restore(r.root), a.RemoteAttributes
 	for id, ring := range a.LastRing { //order: each goes to its own place
 		r.seen[id] = sight{savedRing: ring}
 	}
@@ -52,7 +57,9 @@ func (r *Replica) TakeAbsences(now time.Duration) (a evidence.Absences, changed 
 	if evidence.IsDown(cib.NodeState(r.root, r.cfg.Name)) { // the daemon may be killed before it exits
 		a.ExitedAt = now
 	}
-	r.absences = savedAbsences{a, r.root, r.view.Ring}
+	inherited := last.inherited.Unrecorded(r.root)
+	a.RemoteAttributes = slices.Concat(inherited, evidence.ListRemoteAttributes(r.root))
+	r.absences = savedAbsences{a, r.root, r.view.Ring, inherited}
 	return a, last.root == nil || !a.Equal(last.value)
 }
 

@@ -29,6 +29,7 @@ import (
 	"mainstay/engine/internal/cluster"
 	"mainstay/engine/internal/effect"
 	"mainstay/fence"
+	"mainstay/internal/pure/evidence"
 	"mainstay/journal"
 	"mainstay/lrm"
 )
@@ -40,6 +41,8 @@ type Up struct {
 	Again   bool
 	Arming  fence.Arming
 	Journal journal.State
+	// Inherited is what the previous daemon knew. It applies unless the node has booted since.
+	Inherited evidence.RemoteAttributes
 }
 
 // Machine holds the records of this member's connections.

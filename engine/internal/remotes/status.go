@@ -21,6 +21,10 @@ import (
 func (m *Machine) recordHistory(f cluster.Facts, in Up, isNew bool) (out effect.List) {
 	old := f.RemoteState(in.Node)
 	recorded, attributes, history := old.Child("lrm"), old.Child("transient_attributes"), in.LRM
+	var restore []cib.Edit
+	if missing := in.Inherited.FindMissing(f.CIB, in.Node); missing != nil {
+		restore = []cib.Edit{modifyState(cib.RemoteState(in.Node).Append(missing))}
+	}
 	if in.Journal.AsksPeers() {
 		if isAccountedFor(old) { // otherwise the node keeps asking
 			recall := journal.Recall(history, recorded.Child("lrm_resources"), in.Journal, journal.Config{CIB: f.CIB, Node: in.Node, Now: f.Wall})
@@ -28,7 +32,7 @@ func (m *Machine) recordHistory(f cluster.Facts, in Up, isNew bool) (out effect.
 		}
 		history = journal.Merge(history, recorded)
 	} else if isNew && !in.Journal.NeedsProbes() && len(history.Child("lrm_resources").Kids()) == 0 {
-		attributes = nil // it has just booted, so they and their fail counts are outdated
+		attributes, restore = nil, nil // it has just booted, so they and their fail counts are outdated
 	}
 	if resources := history.Child("lrm_resources"); recorded == nil && resources != nil {
 		// The members have lost their status, and may have migrated a resource there before. The
@@ -57,7 +61,7 @@ func (m *Machine) recordHistory(f cluster.Facts, in Up, isNew bool) (out effect.
 	}
 	out.Add(effect.FlushResults{}) // the node's earlier results must not overwrite this history
 	if !isSameState(old, state) {
-		out.Add(replaceState(old, state))
+		out.Add(replaceState(old, state, restore...))
 	}
 	if isGuest := cib.NodeMaker(f.CIB.Path("configuration", "resources"), in.Node).ID() != in.Node; !isGuest {
 		out.Add(effect.RemoteArming{Node: in.Node, Arming: in.Arming, NewConnection: isNew})
@@ -134,7 +138,7 @@ func isSameState(old, next *cib.Elem) bool {
 
 // replaceState replaces a node's history and status. Its transient attributes are deleted if next has
 // none; otherwise they are left alone, because agents may be changing them.
-func replaceState(old, next *cib.Elem) effect.Effect {
+func replaceState(old, next *cib.Elem, more ...cib.Edit) effect.Effect {
 	const attributes = "transient_attributes"
 	path := "/cib/status/node_state[@id='" + next.ID() + "']/"
 	edits := []cib.Edit{{Op: cib.OpDelete, XPath: path + "lrm"}}
@@ -142,7 +146,7 @@ func replaceState(old, next *cib.Elem) effect.Effect {
 		edits = append(edits, cib.Edit{Op: cib.OpDelete, XPath: path + attributes})
 	}
 	next = next.Drop(func(k *cib.Elem) bool { return k.Name() == attributes })
-	return submitEdits(append(edits, modifyState(next)))
+	return submitEdits(slices.Concat(edits, []cib.Edit{modifyState(next)}, more))
 }
 
 func modifyState(state *cib.Elem) cib.Edit {

@@ -100,3 +100,19 @@ func TestSiteStalledHolderDisturbsNoRemoteNode(t *testing.T) {
 		t.Error("no monitor has timed out")
 	}
 }
+
+// app needs an attribute that only the start of mount sets.
+func TestSiteRemoteAttributesOutliveAllDaemons(t *testing.T) {
+	for _, members := range []int{1, 2} {
+		s := startSite(t, "far", "far")
+		if members == 1 {
+			s.perform(action{run: (*site).stopDaemon}, s.Machine("n2"))
+		}
+		s.judge()
+		began := s.Now
+		s.performAtOnce(action{run: (*site).replaceDaemon}, s.Machines[:members])
+		s.judge()
+		s.checkUndisturbed(began, fmt.Sprintf("after a restart of %d daemons", members))
+		requireLaws(t, s)
+	}
+}

@@ -17,6 +17,8 @@ import (
 type Absences struct {
 	// States has a <node_state> for each absent node.
 	States []*cib.Elem `json:",omitempty"`
+	// RemoteAttributes also covers connected nodes, which the next daemon cannot reach at first.
+	RemoteAttributes RemoteAttributes `json:",omitempty"`
 	// LastRing is the sequence number of the last membership that had a node. When partitions merge,
 	// the member that saw a node last knows best.
 	LastRing map[member.NodeID]uint64 `json:",omitempty"`
@@ -51,8 +53,9 @@ func ListAbsent(root *cib.Elem, members []member.NodeID) (states []*cib.Elem) {
 
 // Equal reports whether two values hold the same knowledge.
 func (a Absences) Equal(b Absences) bool {
+	isSame := func(x, y *cib.Elem) bool { return x == y || x.Equal(y) }
 	return maps.Equal(a.LastRing, b.LastRing) && a.ExitedAt == b.ExitedAt &&
-		slices.EqualFunc(a.States, b.States, func(x, y *cib.Elem) bool { return x == y || x.Equal(y) })
+		slices.EqualFunc(a.States, b.States, isSame) && slices.EqualFunc(a.RemoteAttributes, b.RemoteAttributes, isSame)
 }
 
 // Inherit returns what a new daemon may rely on. A daemon that exited has released the others from
@@ -61,7 +64,8 @@ func (a Absences) Inherit(now time.Duration, inheritsQuorum bool) Absences {
 	if a.ExitedAt != 0 && (!inheritsQuorum || now < a.ExitedAt || now-a.ExitedAt > restartWindow) {
 		return Absences{}
 	}
-	return Absences{States: a.States, LastRing: a.LastRing}
+	a.ExitedAt = 0
+	return a
 }
 
 // Restore adds the states to a CIB that was read from disk. Inactive resources are left to a probe.

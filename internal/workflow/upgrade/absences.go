@@ -28,12 +28,13 @@ func (h *absenceHandover) read(ctx context.Context, api *client.Client, runDir s
 		return unanswered(err)
 	}
 	h.absences.States = evidence.ListAbsent(root, view.Members)
+	h.absences.RemoteAttributes = evidence.ListRemoteAttributes(root)
 	return ""
 }
 
 // confirm checks that no node has returned since read.
 func (h *absenceHandover) confirm(ctx context.Context, api *client.Client) string {
-	if h.absences.States == nil {
+	if h.absences.Equal(evidence.Absences{}) {
 		return ""
 	}
 	switch state, err := api.Node(ctx); {
@@ -46,7 +47,7 @@ func (h *absenceHandover) confirm(ctx context.Context, api *client.Client) strin
 }
 
 func (h *absenceHandover) write(runDir string) (undo func(), err error) {
-	if h.absences.States == nil {
+	if h.absences.Equal(evidence.Absences{}) {
 		return func() {}, nil
 	}
 	if undo, err = daemon.HandOverAbsences(runDir, h.absences); err != nil {
