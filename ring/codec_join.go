@@ -6,7 +6,7 @@ import "mainstay/member"
 type join struct {
 	inc     uint64          // incarnation of the sender
 	count   uint64          // grows with each join that the sender sends
-	ringSeq uint64          // highest ring sequence that the sender knows of
+	ringSeq uint64          // the sender's Machine.highSeq
 	fresh   bool            // the sender has had no view yet
 	paused  bool            // the sender was paused, which excuses it
 	waits   bool            // only a sign of life: the sender waits for the ring to form

@@ -22,7 +22,7 @@ type forming struct {
 
 // beginCommit lets the representative form the ring.
 func (m *Machine) beginCommit(members roster) {
-	m.highSeq = max(m.highSeq, m.accepted) + 1
+	m.highSeq = max(m.highSeq, m.heardSeq, m.accepted) + 1
 	m.keepSeq(0)
 	c := &commit{ring: member.RingID{Rep: m.self.id, Seq: m.highSeq}, tseq: 1, round: 1}
 	for _, s := range members {

@@ -144,7 +144,7 @@ func (m *Machine) onJoin(p *peer, j *join) {
 	if !m.joinMatters(p, j) {
 		return
 	}
-	m.highSeq = max(m.highSeq, j.ringSeq)
+	m.heardSeq = max(m.heardSeq, j.ringSeq)
 	if m.state != Gathering {
 		m.startGather("node "+p.id.String()+" is forming a new membership", p)
 	}

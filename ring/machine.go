@@ -55,9 +55,12 @@ type Machine struct {
 	timers [numTimers]time.Duration // 0: off
 	peers  []*peer                  // configured nodes but this one, by id
 
-	highSeq  uint64 // highest ring sequence known
+	highSeq  uint64 // highest sequence of a ring that included or excluded this node
 	keptSeq  uint64 // highest one that is safe to use after a restart
 	accepted uint64 // ring sequence of the last commit token taken
+	// heardSeq is the highest one that other nodes have named. Joins do not repeat it, because
+	// GathersSince takes a higher number as a sign that the sender was in another ring.
+	heardSeq uint64
 
 	outbox outbox
 	parts  map[member.NodeID]*assembly

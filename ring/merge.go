@@ -65,7 +65,7 @@ func (m *Machine) onAnnounce(p *peer, a *announce) {
 		m.leftBehind(p, a)
 		return
 	}
-	m.highSeq = max(m.highSeq, a.ring.Seq)
+	m.heardSeq = max(m.heardSeq, a.ring.Seq)
 	if m.blocked(p, a.claims, a.who) {
 		return
 	}

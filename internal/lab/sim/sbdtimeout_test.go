@@ -146,3 +146,21 @@ func TestSimWatchdogHostList(t *testing.T) {
 		t.Errorf("n3 has a timeout of %v after %d boots, and %s runs on %v", m.dog.timeout, m.boots, held[0], c.Agents.Owners(held[0]))
 	}
 }
+
+// A restarted daemon proposes a high ring number. The majority must go on feeding its watchdogs while
+// it waits for two nodes in turn.
+func TestSimRestartDuringStallResetsNoMajority(t *testing.T) {
+	c := disklessSBD(t, 1, Options{Token: time.Second, Tolerance: 8 * time.Second}, "10s", "", 0, 0, 0, 0, 0)
+	c.Inject(Fault{Kind: Pause, Node: "n3"})
+	c.Run(c.Now + time.Second)
+	c.Machine("n2").KillDaemon()
+	c.Machine("n2").StartDaemon()
+	c.Run(c.Now + 6*time.Second)
+	for _, name := range []string{"n1", "n4", "n5"} {
+		m := c.Machine(name)
+		before := m.dog.fed
+		if c.Run(c.Now + 1200*time.Millisecond); m.dog.fed == before {
+			t.Errorf("%s starves its watchdog", name)
+		}
+	}
+}
