@@ -37,6 +37,8 @@ type Config struct {
 	Met func(state string, event transit.Input)
 	// Async has plans computed by the caller (see Compute) instead of within Step.
 	Async bool
+	// UnfinishedFencings is what the method of that name returned to the previous daemon.
+	UnfinishedFencings int
 }
 
 // State is what a control is about.

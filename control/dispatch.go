@@ -30,6 +30,7 @@ func (c *Control) dispatch(d transit.Dispatch) {
 	case a.Task == "stonith" && neverMet(c.unfenced(), a.Node):
 		c.run(transit.Fenced{Target: a.Node, OK: true})
 	case a.Task == "stonith":
+		c.countFencing(a)
 		c.emit(c.fenceRequest(a))
 	case a.Task == "do_shutdown":
 		c.dispatchShutdown(a, key)
@@ -257,6 +258,7 @@ func (c *Control) fenced(in Fenced) {
 	if c.state == NotCoordinator {
 		return
 	}
+	c.noteFencingResult(in)
 	if in.OK {
 		c.holds = 0
 		if c.retrying[in.Target] { // there is nothing to retry any more

@@ -21,6 +21,7 @@ func (c *Control) noteStartup(in Synced) {
 	case c.now.Mono >= c.startup || c.root.Get("have-quorum") != "1": // it may have joined a running cluster
 		c.startup = 0
 	}
+	c.beginBackoff(in)
 }
 
 // resumesAlone reports whether a restarted daemon has resources to monitor, and knows that all absent
@@ -37,9 +38,10 @@ func (c *Control) resumesAlone(root *cib.Elem) bool {
 	})
 }
 
-// reviewStartup ends the wait if that vote has come.
+// reviewStartup ends the wait if that vote has come, or if quorum is lost during a backoff.
 func (c *Control) reviewStartup() {
-	if c.settle != 0 && c.settle == c.startup && c.resumesAlone(c.root) {
+	mustStop := c.needsBackoff() && c.root.Get("have-quorum") != "1"
+	if c.settle != 0 && c.settle == c.startup && (mustStop || c.resumesAlone(c.root)) {
 		c.startup = 0
 		c.patience()
 	}

@@ -178,7 +178,8 @@ func New(cfg Config, now Time) (*Engine, error) {
 			return ticket.Regain(tickets, now.Wall.Add(after), cfg.SameBoot)
 		}}, cfg.Saved, now.Mono)
 	e.control = control.New(control.Config{Met: cfg.Shared.metGraph(), Self: cfg.Self, Name: self.Name, Nodes: len(cfg.Conf.Nodes), UUID: cfg.UUID,
-		FirstNumber: cfg.History, Async: cfg.AsyncPlanning}, cfg.Elapsed)
+		FirstNumber: cfg.History, Async: cfg.AsyncPlanning,
+		UnfinishedFencings: cfg.Absences.UnfinishedFencings}, cfg.Elapsed)
 	e.loops = loops.New(e.control, now.Mono, cfg.SameBoot)
 	e.lrm = lrm.New(lrm.Config{NodeID: cfg.Self.String(), NodeName: self.Name, Parallel: cfg.Parallel})
 	e.selfFence = newSelfFence(cfg, e.facts())
@@ -221,7 +222,7 @@ func (e *Engine) Step(now Time, in Input) []Effect {
 		e.apply(e.attributes.Save(own))
 	}
 	e.reviewSelfFencing()
-	if absences, changed := e.replica.TakeAbsences(now.Mono); changed {
+	if absences, changed := e.replica.TakeAbsences(now.Mono, e.control.UnfinishedFencings()); changed {
 		e.out = slices.Insert(e.out, 0, Effect(SaveAbsences(absences)))
 	}
 	if unstored, changed := e.replica.TakeUnstored(); changed {

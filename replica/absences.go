@@ -37,11 +37,12 @@ func (r *Replica) restoreAbsences(a evidence.Absences) {
 
 // TakeAbsences returns what the next daemon of this boot must know of the other nodes, if that has
 // changed. It must be stored before this node's head is sent: a node that returns can act from then on.
-func (r *Replica) TakeAbsences(now time.Duration) (a evidence.Absences, changed bool) {
+func (r *Replica) TakeAbsences(now time.Duration, unfinishedFencings int) (a evidence.Absences, changed bool) {
 	last := r.absences
-	if last.root == r.root && last.ring == r.view.Ring {
+	if last.root == r.root && last.ring == r.view.Ring && last.value.UnfinishedFencings == unfinishedFencings {
 		return a, false
 	}
+	a.UnfinishedFencings = unfinishedFencings
 	var joining []member.NodeID
 	if r.phase != synced {
 		joining = r.view.Members

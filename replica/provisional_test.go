@@ -119,7 +119,7 @@ func TestRejoiningEndsIfAllPeersAreDown(t *testing.T) {
 		w.view(false, 1)
 		w.submit(1, Update{Gone: down})
 		r := w.nodes[1].r
-		r.cfg.Absences, _ = r.TakeAbsences(0)
+		r.cfg.Absences, _ = r.TakeAbsences(0, 0)
 		w.restart(1, true)
 		w.view(false, 1)
 		if got := w.nodes[1].r.Rejoining(); got != (len(down) == 1) {

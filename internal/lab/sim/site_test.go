@@ -116,3 +116,17 @@ func TestSiteRemoteAttributesOutliveAllDaemons(t *testing.T) {
 		requireLaws(t, s)
 	}
 }
+
+// Each daemon of n1 dies before it learns that it has fenced n2, which needs longer than dc-deadtime to boot.
+func TestSiteCrashingDaemonLetsItsPeerBoot(t *testing.T) {
+	s := startSite(t, "n1")
+	s.perform(action{run: setStandby("on")}, s.Machine("n1"))
+	s.lasting, s.Machine("n2").bootTime = Fault{Kind: DaemonKill, Node: "n1"}, 90*time.Second
+	s.Inject(Fault{Kind: PowerLoss, Node: "n2"})
+	s.crashInOperations(s.Machine("n1"))
+	s.RunWhile(func() bool { return s.Agents.Role("app", "n2") != Started }, s.Now+6*time.Minute)
+	requireLaws(t, s)
+	if s.Agents.Role("app", "n2") != Started {
+		t.Error("n2 has not taken over")
+	}
+}

@@ -22,6 +22,8 @@ type Absences struct {
 	// LastRing is the sequence number of the last membership that had a node. When partitions merge,
 	// the member that saw a node last knows best.
 	LastRing map[member.NodeID]uint64 `json:",omitempty"`
+	// UnfinishedFencings counts the requests to fence them that have had no result; see package control.
+	UnfinishedFencings int `json:",omitempty"`
 	// ExitedAt is the monotonic time at which the daemon left the cluster or ended by itself, or 0.
 	ExitedAt time.Duration `json:",omitempty"`
 }
@@ -55,6 +57,7 @@ func ListAbsent(root *cib.Elem, members []member.NodeID) (states []*cib.Elem) {
 func (a Absences) Equal(b Absences) bool {
 	isSame := func(x, y *cib.Elem) bool { return x == y || x.Equal(y) }
 	return maps.Equal(a.LastRing, b.LastRing) && a.ExitedAt == b.ExitedAt &&
+		a.UnfinishedFencings == b.UnfinishedFencings &&
 		slices.EqualFunc(a.States, b.States, isSame) && slices.EqualFunc(a.RemoteAttributes, b.RemoteAttributes, isSame)
 }
 
