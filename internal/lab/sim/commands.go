@@ -198,6 +198,7 @@ func (s *site) reinstall(m *Machine) error {
 		if _, listed := d.list.conf.ByName(m.Name); !listed {
 			n, _ := s.conf.ByName(m.Name)
 			text, err = conf.AddNode(text, n)
+			m.troubled() // its vote is missing only from now on
 		}
 		if err == nil {
 			err = d.reload(ctx, text)

@@ -130,3 +130,6 @@ func TestSiteCrashingDaemonLetsItsPeerBoot(t *testing.T) {
 		t.Error("n2 has not taken over")
 	}
 }
+
+// A node that has rebooted as the only configured one was no minority before its peer is added.
+func TestSiteSoleNodeGetsPeer(t *testing.T) { play(t, 266319974, Profile{Operated: true}) }
