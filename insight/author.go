@@ -27,6 +27,8 @@ func (x *explainer) author(id string) string {
 		switch wrote, may := effectOn(d, own, enclosing); {
 		case wrote:
 			return fmt.Sprintf("; last set at %s by %s on %s: %s%s", x.clock(d.At.Unix()), d.User, d.Node, cmp.Or(d.Did, d.Changed), doubt)
+		case slices.Contains(strings.Split(d.Changed, "; "), "delete "+own[0]):
+			return "" // the daemon has created it again, which the log does not show
 		case may && doubt == "":
 			doubt = fmt.Sprintf(" (a later change by %s at %s may also have set it)", d.User, x.clock(d.At.Unix()))
 		}

@@ -36,6 +36,8 @@ func TestAuthor(t *testing.T) {
 		{"created with the resource", "m-role", ann, []ops.Deed{deed("ann", "create primitive db; create primitive web")}},
 		{"rule of a constraint", "ban", ann, []ops.Deed{deed("ann", "modify rule ban-rule"), deed("bob", "create rsc_location ban")}},
 		{"later replacement", "m-role", ann + " (a later change by bob at 03:02:00 may also have set it)", []ops.Deed{deed("bob", "replace configuration"), stop}},
+		{"deleted, and created by a procedure", "ban", "",
+			[]ops.Deed{deed("ann", "delete rsc_location ban"), deed("ann", "create rsc_location ban")}},
 		{"not in the log", "ban", "", []ops.Deed{stop}},
 		{"no element", "", "", []ops.Deed{stop}},
 	} {
