@@ -29,6 +29,7 @@ type (
 		Again   bool
 		Arming  fence.Arming
 		Journal journal.State // 0: the node runs an earlier release
+		Leaving bool          // it is shutting down
 	}
 	// RemoteNews is an lrm.Record, lrm.Erase or lrm.Answer of a remote node's executor.
 	RemoteNews struct {
@@ -98,7 +99,7 @@ func (e *Engine) remoteIn(in Input) {
 	switch in := in.(type) {
 	case RemoteUp:
 		e.apply(e.remotes.Connected(f, remotes.Up{Node: in.Node, LRM: in.LRM, Again: in.Again, Arming: in.Arming,
-			Journal: in.Journal, Inherited: e.replica.InheritedAttributes()}))
+			Journal: in.Journal, Leaving: in.Leaving, Inherited: e.replica.InheritedAttributes()}))
 	case RemoteNews:
 		e.apply(e.remotes.Reported(f, in.Node, in.What))
 	case RemoteLeaves:

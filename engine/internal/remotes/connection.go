@@ -41,6 +41,7 @@ type Up struct {
 	Again   bool
 	Arming  fence.Arming
 	Journal journal.State
+	Leaving bool
 	// Inherited is what the previous daemon knew. It applies unless the node has booted since.
 	Inherited evidence.RemoteAttributes
 }

@@ -56,7 +56,7 @@ func (m *Machine) recordHistory(f cluster.Facts, in Up, isNew bool) (out effect.
 	if old.Get(cib.ConnectionLost) != "" {
 		state = state.With(cib.ConnectionLost, "")
 	}
-	if start := m.connections[in.Node].start; isNew && start != nil && start.Op == "start" {
+	if start := m.connections[in.Node].start; isNew && start != nil && start.Op == "start" && !in.Leaving {
 		out.Add(Readmit(f, in.Node)...) // it is back before the DC's next poll, and must not be drained
 	}
 	out.Add(effect.FlushResults{}) // the node's earlier results must not overwrite this history

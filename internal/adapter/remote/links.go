@@ -47,6 +47,7 @@ type (
 		Again   bool
 		Arming  fence.Arming
 		Journal journal.State
+		Leaving bool
 	}
 	// Told is news of a remote node: an lrm.Record, lrm.Erase or lrm.Answer.
 	Told struct {
@@ -344,7 +345,7 @@ func (x *link) hear(text json.RawMessage, tell func(any)) (news, error) {
 		var history *cib.Elem
 		if history, err = cib.ParseString(n.LRM); err == nil {
 			x.resumeSecrets(history)
-			tell(Up{x.node, history, x.told, n.Arming, n.Journal})
+			tell(Up{x.node, history, x.told, n.Arming, n.Journal, n.Leaves})
 			x.told = true
 		}
 	case n.Leaves:

@@ -90,5 +90,5 @@ type news struct {
 	Answer  *lrm.Answer   `json:",omitempty"`
 	Call    bool          `json:",omitempty"`
 	Keys    string        `json:",omitempty"` // names the keys that it has
-	Leaves  bool          `json:",omitempty"`
+	Leaves  bool          `json:",omitempty"` // alone, or with LRM
 }

@@ -258,7 +258,8 @@ func (s *Server) tellHistory() {
 	arming.Extension, arming.Disarm = s.extension, s.leaving.disarm
 	arming.NoWatchdog = arming.NoWatchdog || arming.Disarm != 0
 	s.released, s.unreported = false, false
-	s.tell(news{LRM: string(s.lrm.History().AppendXML(nil, false)), Arming: arming, Journal: s.history})
+	s.tell(news{LRM: string(s.lrm.History().AppendXML(nil, false)), Arming: arming, Journal: s.history,
+		Leaves: s.leaving.next != 0})
 }
 
 func (s *Server) wall() int64 { return s.cfg.Host.Wall().Unix() }

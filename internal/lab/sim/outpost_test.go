@@ -113,6 +113,21 @@ func TestRemoteNodeLeavesWhileItsMemberFails(t *testing.T) {
 	}
 }
 
+// The new connection must not end the drain, or services would return until the node repeats its request.
+func TestLeavingRemoteNodeGetsNoServiceBack(t *testing.T) {
+	f := newFarm(t)
+	f.Inject(Fault{Kind: Shutdown, Node: "far1"})
+	f.until("far1", "stop")
+	f.Inject(Fault{Kind: Dead, Node: "n1"})
+	f.wait(400 * time.Millisecond)
+	for end := f.Now + time.Minute; f.Now < end; f.wait(50 * time.Millisecond) {
+		if slices.Contains(f.Agents.Owners("app"), "far1") {
+			t.Fatalf("the service is back on far1 at %v", f.Now)
+		}
+	}
+	f.wantAt("n2", "n3", "far2")
+}
+
 // In maintenance nothing is drained, and the executor does not wait for that. It is no failure.
 func TestRemoteNodeLeavesInMaintenance(t *testing.T) {
 	f := newFarm(t)
