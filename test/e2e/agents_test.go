@@ -229,3 +229,13 @@ func (g *rig) failed(t *testing.T, id, node string) {
 		return slices.ContainsFunc(s.Cluster.FailCounts, func(f failCount) bool { return strings.HasPrefix(f.Resource, id) && f.Node == node })
 	})
 }
+
+// outside is a node that is alive and not this one.
+func (g *rig) outside(node string) string {
+	for _, n := range g.others(node) {
+		if h, err := g.HealthOf(n); err == nil && h.Power == "on" {
+			return n
+		}
+	}
+	return node
+}

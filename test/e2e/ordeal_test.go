@@ -45,13 +45,9 @@ type ordeal struct {
 // TestOrdeal is the chaos test. Each seed draws a cluster, a workload, an operator's tasks and the
 // faults that overlap them.
 func TestOrdeal(t *testing.T) {
-	deb := *ordealPackage
-	if deb == "" {
-		deb = runOnHost(t, "../../packaging/deb/build", build(t), "v99.0", t.TempDir())
-	}
+	deb := findOrdealPackage(t)
 	if *ordealReplay != "" {
-		script := readOrdealScript(t, *ordealReplay)
-		openOrdeal(t, script.Setup, deb).play(t, script, func() bool { return true })
+		playWholeScript(t, readOrdealScript(t, *ordealReplay), deb)
 		return
 	}
 	seed, begin := *ordealSeed, time.Now()
@@ -68,6 +64,18 @@ func TestOrdeal(t *testing.T) {
 		})
 	}
 	t.Logf("%.1f minutes of chaos", time.Since(begin).Minutes())
+}
+
+func findOrdealPackage(t *testing.T) string {
+	if *ordealPackage != "" {
+		return *ordealPackage
+	}
+	return runOnHost(t, "../../packaging/deb/build", build(t), "v99.0", t.TempDir())
+}
+
+func playWholeScript(t *testing.T, script chaos.Script, deb string) {
+	t.Log(script.Setup)
+	openOrdeal(t, script.Setup, deb).play(t, script, func() bool { return true })
 }
 
 func readOrdealScript(t *testing.T, file string) chaos.Script {
@@ -130,14 +138,14 @@ func mountStateDisks(t *testing.T, nodes int) string {
 	return disks
 }
 
-// openOrdeal installs a package on new nodes, and starts the workload and its client. The process ID
-// in the directory's name lets several runs share a host.
+// openOrdeal installs a package on new nodes, and starts the workload and its client. The random
+// directory lets several runs share a host.
 func openOrdeal(t *testing.T, setup chaos.Setup, deb string) *ordeal {
 	nodes, unpacked := setup.Cluster.Members+setup.Cluster.Remotes, t.TempDir()
 	runOnHost(t, "dpkg-deb", "--extract", deb, unpacked)
 	g := &ordeal{setup: setup, recipe: findOrdealRecipe(t, setup), disks: mountStateDisks(t, nodes)}
 	g.rig = &rig{ctx: t.Context(), patience: recoveryLimit}
-	g.Room = openIn(t, fmt.Sprint(*dir, "-ordeal-", os.Getpid()), playground.Options{
+	g.Room = openIn(t, fmt.Sprint(*dir, "-ordeal-", rand.Uint32()), playground.Options{
 		Nodes: nodes, Remotes: setup.Cluster.Remotes, Plain: true, Systemd: true, States: g.disks,
 		Binary: unpacked + "/usr/sbin/mainstay",
 	})
