@@ -150,6 +150,7 @@ func openOrdeal(t *testing.T, setup chaos.Setup, deb string) *ordeal {
 		Binary: unpacked + "/usr/sbin/mainstay",
 	})
 	g.reports = filepath.Join(os.TempDir(), "mainstay-e2e-logs", t.Name(), filepath.Base(g.Dir()))
+	t.Cleanup(func() { g.keepState(t) })
 	runOnHost(t, "cp", deb, g.Dir()+"/san/mainstay.deb")
 	g.mainstay(t, "cluster", "tolerance", chaos.StallTolerance.String())
 	g.installPackage(t)
@@ -164,6 +165,16 @@ func openOrdeal(t *testing.T, setup chaos.Setup, deb string) *ordeal {
 	}
 	g.startWorkload(t)
 	return g
+}
+
+// keepState saves the logs of a run that passed too, and the daemons' state after a failure.
+func (g *ordeal) keepState(t *testing.T) {
+	if keepLogs(t, g.Room); !t.Failed() {
+		return
+	}
+	if out, err := exec.Command("cp", "-r", g.disks, filepath.Join(g.reports, "state")).CombinedOutput(); err != nil {
+		t.Logf("save the daemons' state: %v: %s", err, out)
+	}
 }
 
 func (g *ordeal) installPackage(t *testing.T) {

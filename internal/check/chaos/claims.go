@@ -27,7 +27,8 @@ func (a Action) ClaimsLimitedEffect() bool {
 func (r *Record) judgeClaims() (violations []string) {
 	for _, a := range r.Actions {
 		for _, refute := range []func(Action) string{
-			refuteResult, r.refuteStorage, r.refutePlacement, r.refuteService, r.refuteLimitedEffect,
+			refuteResult, r.refuteRefusal,
+			r.refuteStorage, r.refutePlacement, r.refuteService, r.refuteLimitedEffect,
 			r.refuteOutage, r.refuteLatestReport,
 		} {
 			if text := refute(a); text != "" {
@@ -37,6 +38,16 @@ func (r *Record) judgeClaims() (violations []string) {
 		}
 	}
 	return violations
+}
+
+// refuteRefusal requires routine work to succeed in a round without faults and slips.
+func (r *Record) refuteRefusal(a Action) string {
+	isFault := func(s Step) bool { _, found := s.FindFault(); return found }
+	isRoutine := (a.Tags.Has("touches") || a.Tags.Has("stores")) && !a.Tags.Has("may-fail")
+	if a.Code == 0 || !isRoutine || r.Round.Tags.Has("slip") || slices.ContainsFunc(r.Round.Steps, isFault) {
+		return ""
+	}
+	return fmt.Sprintf("needless refusal: exit code %d", a.Code)
 }
 
 func refuteResult(a Action) string {

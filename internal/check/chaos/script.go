@@ -166,7 +166,7 @@ func parseStep(line string) (Step, error) {
 			if s.Tags.Duration(name) <= 0 {
 				return s, fmt.Errorf("%s: expected a positive duration", tag)
 			}
-		case "needs", "finally", "fences", "starts", "overrides", "remedy",
+		case "needs", "finally", "fences", "starts", "overrides", "remedy", "may-fail",
 			"touches", "runs", "stopped", "empty", "serves", "stores":
 		default:
 			return s, fmt.Errorf("unknown tag %q", tag)

@@ -36,7 +36,7 @@ type verdictCase struct {
 
 func (c verdictCase) record(t *testing.T) *Record {
 	script := parse(t, "setup "+c.setup+"\nround x\n"+c.steps)
-	r := &Record{Setup: script.Setup, Begin: at(0), CIB: "kept", Stored: map[int]bool{},
+	r := &Record{Setup: script.Setup, Round: script.Rounds[0], Begin: at(0), CIB: "kept", Stored: map[int]bool{},
 		Samples: []Sample{newSample(0, "node:app,pg,pg-ip peer:pg")}}
 	for _, s := range script.Rounds[0].Steps {
 		r.Actions = append(r.Actions, Action{s, s.On, at(10), at(20), at(21), c.code, c.output})
@@ -90,7 +90,9 @@ func TestJudge(t *testing.T) {
 		{setup: pair, steps: "peer: x", output: "PASSED", want: "false success"},
 		{setup: pair, steps: "peer runs=app@node stopped=solo stores=kept: x"},
 		{setup: pair, steps: "peer runs=app@peer: x", want: "false success"},
-		{setup: pair, steps: "peer runs=app@peer stores=gone serves: x", code: 1},
+		{setup: pair, steps: "peer runs=app@peer stores=gone serves may-fail: x", code: 1},
+		{setup: pair, steps: "peer touches: x", code: 1, want: "needless refusal"},
+		{setup: pair, steps: "peer touches: x\nnode: !full-disk", code: 1},
 		{setup: pair, steps: "peer stopped=pg: x", want: "false success"},
 		{setup: pair, steps: "peer empty=peer: x", want: "false success"},
 		{setup: pair, steps: "peer stores=gone: x\n" + both, want: "lost change"},
