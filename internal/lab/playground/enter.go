@@ -156,16 +156,19 @@ func (r *Room) ExecInput(ctx context.Context, node string, stdin []byte, args ..
 
 // execTo is ExecInput for output that is wanted while the command runs.
 func (r *Room) execTo(ctx context.Context, node string, stdin []byte, stdout io.Writer, args ...string) error {
-	h, err := r.HealthOf(node)
+	m, err := r.machine(node)
 	if err != nil {
 		return err
 	}
 	var stderr bytes.Buffer
+	m.starting.RLock()
+	h := m.health()
 	c, err := h.start(func() *exec.Cmd {
 		c := h.command(ctx, args)
 		c.Stdin, c.Stdout, c.Stderr = bytes.NewReader(stdin), stdout, &stderr
 		return c
 	})
+	m.starting.RUnlock()
 	if err == nil {
 		err = c.Wait()
 	}

@@ -26,6 +26,9 @@ type machine struct {
 	left   func(reboot bool) // called when the machine was shut down from within
 
 	daemons sync.Mutex // one order to pid 1 at a time; taken before mu
+	// starting keeps a freeze from catching a command between fork and exec. Its parent thread would
+	// block the garbage collector, and with it the thaw. It is taken before mu.
+	starting sync.RWMutex
 
 	mu        sync.Mutex
 	init      *exec.Cmd // nil while the power is off
@@ -238,6 +241,8 @@ func (m *machine) link(n Network, up bool) error {
 // freeze stops everything on the machine, or lets it go on; its addresses stay up
 // in the meantime, since the kernel answers for them.
 func (m *machine) freeze(on bool) error {
+	m.starting.Lock()
+	defer m.starting.Unlock()
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.init == nil {
