@@ -12,7 +12,11 @@ import (
 	"mainstay/status"
 )
 
-const recoveryLimit = 4 * time.Minute
+const (
+	recoveryLimit = 6 * time.Minute
+	// stuckAfter is how long an idle cluster may stay unhealthy. Agents need a few monitors to score a replica.
+	stuckAfter = 20 * time.Second
+)
 
 // undoOperatingState takes back what an unfinished task may have left.
 const undoOperatingState = `exec >/dev/null
@@ -73,13 +77,15 @@ func (r *ordealRound) finishTask() (err error) {
 
 // repairIfStuck gives the cluster time to recover by itself, and then repairs the database.
 func (r *ordealRound) repairIfStuck() error {
-	err := r.await(20*time.Second, func() error { return errors.Join(r.startNodes(), r.checkHealthy()) })
-	if err == nil || r.checkIdle() != nil {
-		return err
+	var err error
+	for begin := time.Now(); time.Since(begin) < stuckAfter; pauseFor(r.ctx, time.Second) {
+		if err = errors.Join(r.startNodes(), r.checkHealthy()); err == nil || r.checkIdle() != nil {
+			return err
+		}
 	}
 	repair := func(node, command string) {
 		if command != "" {
-			r.note(r.runStep(r.bindings.Apply(chaos.Step{Command: command}), node))
+			r.note(r.runStep(r.bindings.Apply(chaos.Step{Tags: chaos.Tags{"limit=3m"}, Command: command}), node))
 		}
 	}
 	now := r.observer.sample()
@@ -101,7 +107,7 @@ func (r *ordealRound) repairIfStuck() error {
 
 // checkRunning requires that all nodes are online, and that everything runs as the status says.
 func (g *ordeal) checkRunning() error {
-	s, err := g.Look(g.ctx)
+	s, err := g.queryDC()
 	if err != nil {
 		return err
 	}

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"mainstay/internal/check/chaos"
+	"mainstay/ops"
 )
 
 // ordealRound executes the steps of a round, and records what happens.
@@ -167,10 +168,20 @@ func (r *ordealRound) followRemedies() {
 	}
 }
 
+// queryDC returns the status of the DC, because only that shows a running transition.
+func (g *ordeal) queryDC() (*ops.Status, error) {
+	for _, n := range g.listMembers() {
+		if s, err := g.StatusOf(g.ctx, n); err == nil && s.Cluster.Quorate && s.Node.Transition.Known {
+			return s, nil
+		}
+	}
+	return nil, errors.New("no partition has quorum and a DC")
+}
+
 func (g *ordeal) checkIdle() error {
-	s, err := g.Look(g.ctx)
+	s, err := g.queryDC()
 	if err == nil && (!calm(s) || len(s.Node.Suspects) > 0) {
-		err = errors.New("the cluster is busy or has no quorum")
+		err = errors.New("the cluster is busy")
 	}
 	return err
 }
