@@ -27,6 +27,8 @@ type Fault struct {
 
 	arguments [][]string // the choices for each
 	mayLast   bool
+	// sparesData means that it harms neither the database nor its replication.
+	sparesData bool
 }
 
 const (
@@ -45,11 +47,12 @@ func listFaults() []Fault {
 		{Name: "freeze", Effect: Partitions},
 		{Name: "stall", arguments: [][]string{{"processes", "network"}}},
 		{Name: "full-disk", mayLast: true},
-		{Name: "fencing-fails", Effect: Disturbs, arguments: [][]string{{"1", "3", "1000"}}, mayLast: true},
+		{Name: "fencing-fails", Effect: Disturbs, sparesData: true,
+			arguments: [][]string{{"1", "3", "1000"}}, mayLast: true},
 		{Name: "database-kill", Effect: LosesNode},
 		{Name: "packet-loss", Begin: "iptables-legacy -A" + lossRule, End: "iptables-legacy -D" + lossRule,
 			arguments: [][]string{{"0.01", "0.05", "0.09"}}, mayLast: true},
-		{Name: "witness-cut", Effect: Disturbs, mayLast: true,
+		{Name: "witness-cut", Effect: Disturbs, sparesData: true, mayLast: true,
 			Begin: "iptables-legacy -A" + voteRule, End: "iptables-legacy -D" + voteRule},
 		{Name: "daemon-kill", Begin: killDaemon},
 		{Name: "crash-loop", Effect: LosesNode, End: "systemctl stop crash-loop", mayLast: true,
@@ -61,8 +64,8 @@ func listFaults() []Fault {
 		{Name: "systemd", Begin: "systemctl $1", arguments: [][]string{{"daemon-reload", "daemon-reexec"}}},
 		{Name: "unit-job", Begin: "touch /run/reloading; systemctl --no-block reload app", End: "rm /run/reloading"},
 		{Name: "verbose-agent", Begin: "touch /run/verbose", End: "rm /run/verbose", mayLast: true},
-		{Name: "unit-stop", Effect: Disturbs, Begin: "systemctl --no-block stop app"},
-		{Name: "unit-kill", Effect: Disturbs, Begin: "systemctl kill -s KILL app"},
+		{Name: "unit-stop", Effect: Disturbs, sparesData: true, Begin: "systemctl --no-block stop app"},
+		{Name: "unit-kill", Effect: Disturbs, sparesData: true, Begin: "systemctl kill -s KILL app"},
 		{Name: "read-only-disk", Effect: LosesNode, // a daemon cannot start on it
 			Begin: "mount --bind -o ro " + stateDir + " " + stateDir,
 			End:   "[ $(grep -c ' " + stateDir + " ' /proc/mounts) = 1 ] || umount -l " + stateDir},
@@ -100,4 +103,10 @@ func (s Step) Arguments() string {
 func (s Step) effect() Effect {
 	f, _ := s.FindFault()
 	return f.Effect
+}
+
+// endangersData reports whether a step is a fault that may keep a write from being replicated.
+func (s Step) endangersData() bool {
+	f, _ := s.FindFault()
+	return f.Effect > Harmless && !f.sparesData
 }

@@ -61,7 +61,7 @@ func (r *Record) mayLose(w Write) bool {
 	hit, overridden := map[string]bool{}, false
 	for _, a := range r.Actions {
 		overridden = overridden || a.Tags.Has("overrides") && a.Code == 0
-		if a.effect() > Harmless {
+		if a.endangersData() {
 			hit[a.Node] = true
 		}
 	}
@@ -82,7 +82,8 @@ func (r *Record) mayLose(w Write) bool {
 // precedesFailover reports whether a fault or a move of the address began before a write could replicate.
 func (r *Record) precedesFailover(w Write) bool {
 	replicated, primary := w.At.Add(replicationLag), r.locateAt(r.Workload.Address, w.At.Add(-time.Second))
-	return r.isDisturbed(replicated) || slices.ContainsFunc(r.during(w.At, replicated), func(s Sample) bool {
+	endangered := slices.ContainsFunc(r.listFaults(Disturbs, replicated), Action.endangersData)
+	return endangered || slices.ContainsFunc(r.during(w.At, replicated), func(s Sample) bool {
 		return !slices.Equal(s.Locate(r.Workload.Address), primary)
 	})
 }

@@ -68,6 +68,8 @@ func TestJudge(t *testing.T) {
 		{setup: pair, steps: both, lost: 9, want: "lost writes"},
 		{setup: trio, steps: cut, lost: 9, want: "lost writes"},
 		{setup: trio, steps: both, lost: 9},
+		{setup: trio, steps: cut + "\npeer: !unit-kill", lost: 9, want: "lost writes"},
+		{setup: async, steps: "node: !unit-kill", lost: 9, want: "lost writes"},
 		{setup: trio, steps: both, lost: -9, want: "lost writes"},
 		{setup: trio, steps: "peer overrides: x", lost: 9, want: "lost writes"},
 		{setup: async, steps: cut, lost: 9},
