@@ -212,9 +212,10 @@ type Control struct {
 	startup    time.Duration   // the same, but kept from one view to the next
 	unproven   bool            // see sched.Input
 	newcomers  []member.NodeID // that have not had quorum yet
-	excluded   bool            // see Excluded
-	patient    bool            // settle is for a lost node that may be back at once
-	hold       time.Duration   // until when a failed fencing is not tried again
+	overruled  []overruledConnection
+	excluded   bool          // see Excluded
+	patient    bool          // settle is for a lost node that may be back at once
+	hold       time.Duration // until when a failed fencing is not tried again
 	holds      int
 	retrying   map[string]bool // nodes whose last fencing failed
 	unsafe     time.Duration   // until when a change of the configuration is let reach the disks; 0: none is on its way
@@ -364,6 +365,7 @@ func (c *Control) synced(in Synced) {
 	}
 	c.overtakenUnseen()
 	c.doubtRemotes(in.Overruled)
+	c.noteOverruledConnections(in.Overruled)
 	c.rounds.begin()
 	c.unproven, c.newcomers = in.New, in.Newcomers
 	c.noteQuorum(in.CIB)

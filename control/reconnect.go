@@ -148,11 +148,10 @@ func findSuperseded(root *cib.Elem) (erasures []replica.Erasure) {
 		}
 		for _, history := range ns.Path("lrm", "lrm_resources").Kids() {
 			node := history.ID()
-			if history.Get("type") != "remote" || ns.Get("in_ccm") == "true" && !hasFailedToStart(history) ||
-				cib.NodeMaker(root.Path("configuration", "resources"), node).ID() != node {
+			if history.Get("type") != "remote" || ns.Get("in_ccm") == "true" && !hasFailedToStart(history) {
 				continue
 			}
-			if member := holder(root, node, ""); member != "" && reached(historyOf(root, member, node)) {
+			if hasWorkingConnection(root, node) {
 				erasures = append(erasures, replica.Erasure{Node: ns.Get("uname"), Rsc: node})
 			}
 		}

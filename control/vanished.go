@@ -13,7 +13,7 @@ func (c *Control) input() *cib.Elem { return c.inputWith(c.queued) }
 func (c *Control) inputWith(queued []queuedOrder) *cib.Elem {
 	root := withQueued(c.unfenced(), queued)
 	u := listCorrections(c.root, root)
-	u.Erasures = append(c.astray(), u.Erasures...)
+	u.Erasures = slices.Concat(c.astray(), c.listUnforgottenConnections(), u.Erasures)
 	root, err := replica.Applied(root, u)
 	if err != nil {
 		panic("control: cannot delete an existing attribute: " + err.Error())

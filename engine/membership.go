@@ -65,6 +65,7 @@ func (e *Engine) inSync(x replica.InSync) {
 	e.apply(e.fencing.Synced(e.facts(), x))
 	e.apply(e.loops.Synced(e.facts(), x))
 	e.apply(e.remotes.Synced(e.facts()))
+	e.apply(e.remotes.ForgetOverruled(e.facts(), x.Overruled))
 	e.apply(orders.ExpectPendingMigrations(e.facts(), e.remotes.IsConnected))
 	e.event("synced", fmt.Sprintf("%s is the DC", e.nameOf(x.Coordinator)), "coordinator", e.nameOf(x.Coordinator))
 	e.apply(e.fencing.WithdrawOutdated(e.facts()))

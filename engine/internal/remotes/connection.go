@@ -26,6 +26,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/control"
 	"mainstay/engine/internal/cluster"
 	"mainstay/engine/internal/effect"
 	"mainstay/fence"
@@ -152,6 +153,16 @@ func (m *Machine) Synced(f cluster.Facts) (out effect.List) {
 func (m *Machine) TakenOver(f cluster.Facts, node string) effect.List {
 	m.update(node, func(c *connection) { c.up, c.loss = false, notLost })
 	return effect.List{effect.Executor{In: lrm.Forget{Rsc: node, Wall: f.Unix()}}}
+}
+
+// ForgetOverruled forgets the connections that were taken over while this member was cut off.
+func (m *Machine) ForgetOverruled(f cluster.Facts, overruled []string) (out effect.List) {
+	for _, record := range control.ListOverruledConnections(f.CIB, overruled) {
+		if record.Node == f.Name {
+			out.Add(m.TakenOver(f, record.Rsc)...)
+		}
+	}
+	return out
 }
 
 // OperationBegins must precede every operation of this member's executor.
