@@ -23,7 +23,8 @@ func (r *Replica) InheritedAttributes() evidence.RemoteAttributes { return r.abs
 
 // restoreAbsences takes over what the previous daemon knew of the other nodes.
 func (r *Replica) restoreAbsences(a evidence.Absences) {
-	r.root, r.absences.inherited = a.Restore(r.root), a.RemoteAttributes
+	r.root = a.Restore(r.root)
+	r.absences.inherited = a.RemoteAttributes
 	for id, ring := range a.LastRing { //order: each goes to its own place
 		r.seen[id] = sight{savedRing: ring}
 	}
