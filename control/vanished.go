@@ -21,7 +21,7 @@ func (c *Control) inputWith(queued []queuedOrder) *cib.Elem {
 	if !c.unproven && root.Get("have-quorum") == "0" { // for no-quorum-policy=fence: quorum was had, and lost
 		root = c.spared(root.With("no-quorum-panic", "1"))
 	}
-	return c.markHeld(root)
+	return BanFormerPrimaries(c.markHeld(root))
 }
 
 // Corrections returns what every DC changes in its copy of the status section before it schedules.

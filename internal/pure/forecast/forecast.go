@@ -121,7 +121,7 @@ func isSameAction(a, b *graph.Action) bool { return a.Key == b.Key && a.Node == 
 
 // Prepare returns the CIB that the DC would pass to the scheduler.
 func Prepare(root *cib.Elem) *cib.Elem {
-	return sched.Unreached(updateStatus(root, control.Corrections(root)))
+	return sched.Unreached(control.BanFormerPrimaries(updateStatus(root, control.Corrections(root))))
 }
 
 func prepare(in sched.Input) sched.Input {
