@@ -25,7 +25,7 @@ type Scope string
 const (
 	ScopeAll    Scope = "all"
 	ScopeMarked Scope = "marked"
-	ScopeAuto   Scope = "auto" // ScopeMarked if the operator has marked a flavor or an image, otherwise ScopeAll
+	ScopeAuto   Scope = "auto" // ScopeMarked if the operator has marked a flavor or a public image, otherwise ScopeAll
 )
 
 // selection is a Scope applied to a cloud.
@@ -65,8 +65,10 @@ func (c *Cloud) listTaggedImages(ctx context.Context) ([]images.Image, error) {
 	return tagged, nil
 }
 
-// findOperatorMark describes a mark that no tenant can have set, or returns "". Glance lets a
-// tenant tag its images, even public ones, but not give them another owner.
+func isPublic(image images.Image) bool { return image.Visibility == images.ImageVisibilityPublic }
+
+// findOperatorMark describes a mark of the operator, or returns "". The owner alone proves nothing,
+// because Glance 25 lets a tenant give an image away. Only an administrator can publish one.
 func (c *Cloud) findOperatorMark(ctx context.Context, tagged []images.Image) (string, error) {
 	pages, err := flavors.ListDetail(c.compute, flavors.ListOpts{AccessType: flavors.AllAccess}).AllPages(ctx)
 	if err != nil {
@@ -81,16 +83,26 @@ func (c *Cloud) findOperatorMark(ctx context.Context, tagged []images.Image) (st
 			return "flavor " + f.Name + " is marked", nil
 		}
 	}
-	if len(tagged) == 0 {
+	public := slices.DeleteFunc(slices.Clone(tagged), func(i images.Image) bool { return !isPublic(i) })
+	id, err := c.findOperatorImage(ctx, public)
+	if id == "" {
+		return "", err
+	}
+	return "image " + id + " is marked", nil
+}
+
+// findOperatorImage returns the ID of the first image in one of the operator's projects, or "".
+func (c *Cloud) findOperatorImage(ctx context.Context, list []images.Image) (string, error) {
+	if len(list) == 0 {
 		return "", nil
 	}
 	owners, err := c.listOperatorProjects(ctx)
 	if err != nil {
 		return "", err
 	}
-	for _, image := range tagged {
+	for _, image := range list {
 		if slices.Contains(owners, image.Owner) {
-			return "image " + image.ID + " is marked", nil
+			return image.ID, nil
 		}
 	}
 	return "", nil
@@ -119,19 +131,23 @@ func (c *Cloud) listOperatorProjects(ctx context.Context) (ids []string, err err
 	return ids, nil
 }
 
-// FindIgnoredImage returns the ID of a public, tagged image despite which all instances are
-// evacuated, or "". An administrator has published it, and may expect the tag to restrict.
-func (c *Cloud) FindIgnoredImage(ctx context.Context, scope Scope) (string, error) {
+// IgnoredImages has the IDs of tagged images despite which all instances are evacuated, if any.
+type IgnoredImages struct {
+	Public      string // of a tenant; an administrator has published it
+	Unpublished string // in one of the operator's projects, where any tenant may have put it
+}
+
+// FindIgnoredImages finds images whose tag an administrator may expect to restrict evacuation.
+func (c *Cloud) FindIgnoredImages(ctx context.Context, scope Scope) (out IgnoredImages, err error) {
 	chosen, err := c.loadSelection(ctx, scope)
 	if err != nil || chosen.restriction != "" {
-		return "", err
+		return out, err
 	}
-	for _, image := range chosen.tagged {
-		if image.Visibility == images.ImageVisibilityPublic {
-			return image.ID, nil
-		}
+	if i := slices.IndexFunc(chosen.tagged, isPublic); i >= 0 {
+		out.Public = chosen.tagged[i].ID
 	}
-	return "", nil
+	out.Unpublished, err = c.findOperatorImage(ctx, chosen.tagged)
+	return out, err
 }
 
 // explainExclusion says why an instance is not to be evacuated, or returns "".

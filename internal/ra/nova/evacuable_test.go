@@ -18,8 +18,11 @@ func TestOnlyOperatorRestricts(t *testing.T) {
 		{nova.ScopeAuto, "2", "private", 3},
 		{nova.ScopeAuto, "2", "shared", 3},
 		{nova.ScopeAuto, "2", "public", 3},
-		{nova.ScopeAuto, "1", "private", 1},
-		{nova.ScopeAuto, novatest.BootstrapProject, "shared", 1},
+		{nova.ScopeAuto, "1", "private", 3},
+		{nova.ScopeAuto, "1", "community", 3},
+		{nova.ScopeAuto, "1", "public", 1},
+		{nova.ScopeAuto, novatest.BootstrapProject, "shared", 3},
+		{nova.ScopeAuto, novatest.BootstrapProject, "public", 1},
 		{nova.ScopeAll, "1", "public", 3},
 		{nova.ScopeMarked, "2", "private", 1},
 	} {
@@ -37,7 +40,7 @@ func TestOnlyOperatorRestricts(t *testing.T) {
 
 func TestTenantTagNeedsNoProjectList(t *testing.T) {
 	c, mux := newFailedCloud(1, "compute2"), http.NewServeMux()
-	c.Marked["image7"], c.Images["image7"] = true, novatest.Image{Owner: "2"}
+	c.Marked["image7"], c.Images["image7"] = true, novatest.Image{Owner: "2", Visibility: "public"}
 	mux.Handle("/", c)
 	mux.HandleFunc("/v3/projects", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) })
 	evacuate(t, open(t, mux), time.Now(), "1 0 0 0", "compute1")

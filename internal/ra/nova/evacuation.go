@@ -36,6 +36,18 @@ type Failure struct {
 	Scope  Scope
 }
 
+// isOutOfService includes a host whose evacuation is suspended, as while it awaits another fencing.
+func (f Failure) isOutOfService(name string) bool {
+	return slices.Contains(f.Fenced, name) ||
+		slices.ContainsFunc(f.Hosts, func(h Host) bool { return h.Name == name && h.ForcedDown })
+}
+
+func (f Failure) hasDestination() bool {
+	return slices.ContainsFunc(f.Hosts, func(h Host) bool {
+		return h.Up && h.Enabled && !slices.Contains(f.Fenced, h.Name)
+	})
+}
+
 // Progress is the state of a host's evacuation.
 type Progress struct {
 	Begun   int      // evacuations that this call has requested
@@ -71,7 +83,7 @@ func (c *Cloud) Evacuate(ctx context.Context, f Failure) (Progress, error) {
 	now := cmp.Or(f.Now, time.Now())
 	// Once this host is back in service, a rebuild that died with it would look alive.
 	for _, m := range history.findRebuilds() {
-		if m.destination == f.Host.Name && slices.Contains(f.Fenced, m.source) && c.isOnHost(ctx, m.instance, m.source) {
+		if m.destination == f.Host.Name && f.isOutOfService(m.source) && c.isOnHost(ctx, m.instance, m.source) {
 			p.Pending++
 			if now.Sub(m.updated) > longWait {
 				p.Stuck = append(p.Stuck, m.instance+": its rebuild here was interrupted; evacuate it from "+m.source+" again")
@@ -89,8 +101,8 @@ func (c *Cloud) Evacuate(ctx context.Context, f Failure) (Progress, error) {
 		return p, err
 	}
 	list = slices.DeleteFunc(list, func(s servers.Server) bool {
-		own := history.findAttempts(f, s.ID)
-		return !p.triage(f, s, own, chosen.explainExclusion(s), now, func() string { return c.findLeftoverHost(ctx, f, own) })
+		leftoverHost := func() string { return c.findLeftoverHost(ctx, f, history, s.ID) }
+		return !p.triage(f, s, history.findAttempts(f, s.ID), chosen.explainExclusion(s), now, leftoverHost)
 	})
 	err = c.requestAll(ctx, f, history, list, &p)
 	return p, err
@@ -206,11 +218,12 @@ func (p *Progress) triage(f Failure, s servers.Server, attempts migrations, excl
 	case s.TaskState == "deleting":
 	case s.VmState == "stopped" && properties(s)[Tolerance] != nil && s.Image != nil:
 		// A COLO pair runs it. Nova would boot a fresh copy with the pair's addresses before stopping it.
-	case exclusion != "" && !slices.ContainsFunc(attempts, migration.isUnfinished): // abandoning one would hold two hosts
+	case exclusion != "" && !slices.ContainsFunc(attempts, migration.isUnfinished) && leftoverHost() == "":
+		// Abandoning an unfinished attempt would hold two hosts.
 		p.leave(s, exclusion)
 	case !slices.Contains([]string{"active", "stopped", "error"}, s.VmState):
 		p.leave(s, "Nova cannot evacuate an instance in state "+s.VmState)
-	case len(attempts) == 0 && !slices.ContainsFunc(f.Hosts, func(h Host) bool { return h.Up && h.Enabled && !slices.Contains(f.Fenced, h.Name) }):
+	case len(attempts) == 0 && !f.hasDestination() && leftoverHost() == "":
 		// An attempt would put it in the error state, from which its own host does not restart it.
 		p.leave(s, "no other compute host is up")
 	case len(failures) >= maxFailures && failedWithin(longWait):
@@ -256,7 +269,7 @@ func isAwaitingHost(f Failure, s servers.Server, attempts migrations, now time.T
 // requestAll continues after an error response, so that one instance does not delay the others.
 func (c *Cloud) requestAll(ctx context.Context, f Failure, history migrations, list []servers.Server, p *Progress) (failed error) {
 	for i, s := range list {
-		leftoverHost := c.findLeftoverHost(ctx, f, history.findAttempts(f, s.ID))
+		leftoverHost := c.findLeftoverHost(ctx, f, history, s.ID)
 		err := c.request(ctx, s, leftoverHost)
 		var response gophercloud.ErrUnexpectedResponseCode
 		responded := errors.As(err, &response)

@@ -9,13 +9,23 @@ import (
 	"github.com/gophercloud/gophercloud/v2/openstack/compute/v2/instanceactions"
 )
 
+// actionLead is how long before its migration Nova may have recorded the action of an evacuation.
+const actionLead = 30 * time.Second
+
 // findLeftoverHost returns the host on which a failed evacuation may have left an instance running,
 // or "". Nova does not destroy the guest if it cannot save the instance after starting it. A retry
 // elsewhere would then give the disks two writers, but that host refuses it while it has the guest.
-func (c *Cloud) findLeftoverHost(ctx context.Context, f Failure, attempts migrations) string {
-	failed := attempts.filter(func(m migration) bool { return m.status == "failed" })
+// The guest outlives another fencing of the source, so the whole history counts.
+func (c *Cloud) findLeftoverHost(ctx context.Context, f Failure, history migrations, id string) string {
+	failed := history.findUnresolvedFailures(f.Host, id)
+	since := f.Since
+	for _, m := range failed {
+		if requested := m.created.Add(-actionLead); requested.Before(since) {
+			since = requested
+		}
+	}
 	alive := failed.filter(func(m migration) bool { return m.destination != "" && !slices.Contains(f.Fenced, m.destination) })
-	if len(alive) == 0 || c.failedBeforeStart(ctx, alive[0].instance, f.Since, len(failed)) {
+	if len(alive) == 0 || c.failedBeforeStart(ctx, id, since, len(failed)) {
 		return ""
 	}
 	// All attempts after such a failure have gone to the same host.

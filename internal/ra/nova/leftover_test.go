@@ -76,3 +76,46 @@ func TestStatusOfPinnedRetry(t *testing.T) {
 		}
 	}
 }
+
+func TestRetryAfterSecondFencing(t *testing.T) {
+	for name, c := range map[string]struct {
+		traceback, status, destination string // the last two describe another record
+		age                            time.Duration
+		want                           string
+	}{
+		"guest left":          {failedSave, "error", "", time.Minute, "compute3"},
+		"no event":            {"", "error", "", time.Minute, "compute3"},
+		"no guest left":       {failedSpawn, "error", "", time.Minute, "compute2"},
+		"moved since":         {failedSave, "done", "compute3", time.Minute, "compute2"},
+		"moved and cleaned":   {failedSave, "completed", "compute3", time.Minute, "compute2"},
+		"moved before":        {failedSave, "completed", "compute3", time.Hour, "compute3"},
+		"lost request closed": {failedSave, "completed", "", time.Minute, "compute3"},
+	} {
+		// Enough failures to end the attempts, if they still counted.
+		cloud := newRetriedCloud(strings.Split(c.traceback+strings.Repeat("|"+failedClaim, 9), "|")...)
+		cloud.Migrations = append(cloud.Migrations, &novatest.Migration{Instance: "compute1-1", Source: "compute1",
+			Destination: c.destination, Status: c.status,
+			Created: time.Now().Add(-c.age), Updated: time.Now().Add(-time.Minute)})
+		evacuate(t, open(t, cloud), time.Now(), "1 0 0 0", "compute1")
+		cloud.Change(func() {
+			if got := cloud.Migrations[len(cloud.Migrations)-1].Destination; got != c.want {
+				t.Errorf("%s: the retry went to %s, want %s", name, got, c.want)
+			}
+		})
+	}
+}
+
+func TestLeftoverGuestIsNotAbandoned(t *testing.T) {
+	for name, change := range map[string]func(*novatest.Cloud){
+		"excluded":   func(c *novatest.Cloud) { c.Marked["large"] = true },
+		"no host up": func(c *novatest.Cloud) { c.Patience = 0 },
+	} {
+		t.Run(name, func(t *testing.T) {
+			for traceback, want := range map[string]string{failedSave: "1 0 0 0", failedSpawn: "0 0 0 1"} {
+				c := newRetriedCloud(traceback)
+				change(c)
+				evacuate(t, open(t, c), time.Now(), want, "compute1")
+			}
+		})
+	}
+}

@@ -73,6 +73,20 @@ func (list migrations) findAttempts(f Failure, id string) migrations {
 	})
 }
 
+// findUnresolvedFailures returns the failed rebuilds of an instance from a host that no successful
+// evacuation has followed, whatever their age. A start of nova-compute updates old records and
+// completes lost requests, so neither the update time nor the status alone proves a later success.
+func (list migrations) findUnresolvedFailures(h Host, id string) migrations {
+	own := list.filter(func(m migration) bool { return m.instance == id })
+	moves := own.filter(func(m migration) bool {
+		return m.destination != "" && (m.status == done || m.status == "completed")
+	})
+	return own.filter(func(m migration) bool {
+		resolved := slices.ContainsFunc(moves, func(move migration) bool { return move.created.After(m.created) })
+		return m.source == h.Name && m.status == "failed" && !resolved
+	})
+}
+
 func (m migration) isUnfinished() bool { return m.status == accepted || m.status == claimed }
 
 // findUncleaned returns the evacuations on which a host's nova-compute acts when it starts.

@@ -210,40 +210,72 @@ func (e *evacuator) load(ctx context.Context) (err error) {
 }
 
 // checkAccount verifies the credentials before a host fails. The state file's content is the time
-// of the last success; its modification time remains that of the resource's start.
+// of the last success, and the result of checkScope, which is reported until the next one. Its
+// modification time remains that of the resource's start.
 func (e *evacuator) checkAccount(ctx context.Context) error {
 	file, err := os.Stat(e.pidFile())
 	if err != nil {
 		return fmt.Errorf("resource state file: %w", err)
 	}
 	text, _ := os.ReadFile(e.pidFile()) // if it is unreadable, the account is checked now
-	checked, err := time.Parse(time.RFC3339, string(text))
+	success, image, _ := strings.Cut(string(text), " ")
+	checked, err := time.Parse(time.RFC3339, success)
 	if err != nil {
 		checked = file.ModTime()
 	} else if time.Since(checked).Abs() < accountCheckInterval {
-		return nil
+		return e.reportIgnoredImage(image)
 	}
 	// An evacuation that becomes necessary meanwhile waits for this run to end.
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 	switch e.cloud, _, err = e.openCloud(ctx); {
 	case err == nil:
-		if err := e.checkScope(ctx); err != nil {
-			return err
-		}
-		return errors.Join(os.WriteFile(e.pidFile(), []byte(time.Now().UTC().Format(time.RFC3339)), 0o644), os.Chtimes(e.pidFile(), time.Time{}, file.ModTime()))
+		image = e.checkScope(ctx, image)
+		state := strings.TrimSpace(time.Now().UTC().Format(time.RFC3339) + " " + image)
+		return errors.Join(os.WriteFile(e.pidFile(), []byte(state), 0o644),
+			os.Chtimes(e.pidFile(), time.Time{}, file.ModTime()), e.reportIgnoredImage(image))
 	case nova.IsRejected(err) || time.Since(checked) > outageTolerance:
 		return fmt.Errorf("instances could not be evacuated if a host failed now: %w", err)
 	}
-	return nil
+	return e.reportIgnoredImage(image)
 }
 
-// checkScope asks for a decision before a host fails, if it is unclear who has tagged an image.
-func (e *evacuator) checkScope(ctx context.Context) error {
+// checkScope returns a public image whose tag is ignored, or "". If the cloud does not respond, the
+// previous result stands.
+func (e *evacuator) checkScope(ctx context.Context, previous string) string {
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Second) // advice must not delay an evacuation
 	defer cancel()
-	image, err := e.cloud.FindIgnoredImage(ctx, e.scope)
-	if e.logError(err); image == "" {
+	ignored, err := e.cloud.FindIgnoredImages(ctx, e.scope)
+	if err != nil {
+		e.logError(err)
+		return previous
+	}
+	e.logError(e.showUnpublishedImage(ctx, ignored.Unpublished))
+	return ignored.Public
+}
+
+// showUnpublishedImage sets or clears a warning in progressNote. Any tenant can cause it, so it
+// neither degrades the resource nor replaces the result of an evacuation.
+func (e *evacuator) showUnpublishedImage(ctx context.Context, image string) error {
+	const prefix = "all instances would be evacuated, because the tagged image "
+	warning := ""
+	if image != "" {
+		warning = prefix + image + " is not public; set evacuation_scope to all or marked"
+	}
+	node, err := e.Cluster.Node(ctx)
+	if err != nil {
+		return err
+	}
+	notes, err := e.Cluster.Said(ctx, progressNote)
+	if shown := notes[node]; err != nil || shown == warning || shown != "" && !strings.HasPrefix(shown, prefix) {
+		return err
+	}
+	return e.Cluster.Say(ctx, progressNote, warning)
+}
+
+// reportIgnoredImage asks for a decision before a host fails, if it is unclear who has tagged an image.
+func (e *evacuator) reportIgnoredImage(image string) error {
+	if image == "" || e.scope != nova.ScopeAuto {
 		return nil
 	}
 	return fmt.Errorf("all instances would be evacuated, because a tenant may have set the tag %s of the public "+

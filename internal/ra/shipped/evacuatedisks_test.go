@@ -1,6 +1,12 @@
 package shipped
 
 import (
+	"io/fs"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -153,4 +159,83 @@ func TestEvacuationScope(t *testing.T) {
 	o.board.online["compute1"] = true
 	o.monitor(agent.OK, "not evacuated")
 	o.wantHeld("compute1", false)
+}
+
+func TestEvacuationHoldsDestinationOfUncleanSource(t *testing.T) {
+	o, cloud := startEvacuator(t, 1, "compute1", "compute2", "compute3")
+	cloud.Hosts["compute2"].Dead = true
+	o.recordFencing("compute1")
+	o.monitor(agent.OK, "evacuating 1 instances")
+	ageEvacuations(cloud, 5*time.Second)
+	o.recordFencing("compute2")
+	o.board.unclean = []string{"compute1"}
+	o.monitor(agent.OK, "waiting for fencing")
+	o.wantHeld("compute2", true)
+
+	o.board.unclean = nil
+	o.monitor(agent.OK, "compute1: evacuating 1 instances")
+	o.monitor(agent.OK, "")
+	o.wantHeld("compute1", false)
+	o.wantHeld("compute2", false)
+}
+
+// A tenant can give an image to the operator's project, but cannot publish it.
+func TestEvacuationWarnsOfUnpublishedImage(t *testing.T) {
+	for owner, want := range map[string]bool{"1": true, novatest.BootstrapProject: true, "2": false} {
+		o, cloud := startEvacuator(t, 1, "compute1")
+		cloud.Marked["image7"], cloud.Images["image7"] = true, novatest.Image{Owner: owner, Visibility: "shared"}
+		if o.monitor(agent.OK, ""); strings.Contains(o.board.said, "image7 is not public") != want {
+			t.Errorf("owner %s: attribute %q, want warning=%t", owner, o.board.said, want)
+		}
+		cloud.Change(func() { clear(cloud.Marked) })
+		o.backdateAccountCheck(2 * time.Minute)
+		if o.monitor(agent.OK, ""); o.board.said != "" {
+			t.Errorf("owner %s: the warning remains: %s", owner, o.board.said)
+		}
+		o.board.said = "not evacuated"
+		o.backdateAccountCheck(2 * time.Minute)
+		o.monitor(agent.OK, "not evacuated")
+	}
+}
+
+func TestEvacuationScopeWarningKeepsSuccessTime(t *testing.T) {
+	o, cloud := startEvacuator(t, 1, "compute1")
+	cloud.Marked["image7"], cloud.Images["image7"] = true, novatest.Image{Owner: "2", Visibility: "public"}
+	o.monitor(agent.Degraded, "set evacuation_scope")
+	logins := cloud.Logins
+	if o.monitor(agent.Degraded, "set evacuation_scope"); cloud.Logins != logins {
+		t.Fatal("the next monitor logged in again")
+	}
+	away := httptest.NewServer(http.HandlerFunc(novatest.Away))
+	defer away.Close()
+	working := o.env["OCF_RESKEY_auth_url"]
+	o.env["OCF_RESKEY_auth_url"] = away.URL
+	o.backdateAccountCheck(2 * time.Minute)
+	o.monitor(agent.Degraded, "set evacuation_scope")
+	o.backdateAccountCheck(4 * time.Minute)
+	o.monitor(agent.Degraded, "could not be evacuated")
+
+	o.env["OCF_RESKEY_auth_url"] = working
+	cloud.Change(func() { clear(cloud.Marked) })
+	o.monitor(agent.OK, "")
+	o.monitor(agent.OK, "")
+}
+
+func (o *office) backdateAccountCheck(age time.Duration) {
+	o.t.Helper()
+	err := filepath.WalkDir(o.env["HA_RSCTMP"], func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		text, err := os.ReadFile(path)
+		if err != nil {
+			return err
+		}
+		copy(text, time.Now().Add(-age).UTC().Format(time.RFC3339))
+		return os.WriteFile(path, text, 0o644)
+	})
+	if err != nil {
+		o.t.Fatal(err)
+	}
+	o.backdateStart()
 }

@@ -102,7 +102,8 @@ func evacuationParams() []param {
 		{"evacuate_delay", "integer", "0", "Seconds to wait after fencing before evacuating instances, so that storage can release the host."},
 		{"evacuation_delay", "integer", "", "Minimum time in seconds after fencing before the host can return to service."},
 		{"evacuation_scope", "string", "auto", "Instances to evacuate: all, marked (by a flavor with evacuable=true or an " +
-			"image with the tag evacuable), or auto, which means marked if a flavor or an administrator's image is marked."},
+			"image with the tag evacuable), or auto, which means marked if a flavor or an " +
+			"administrator's public image is marked."},
 		{"shared_disks", "boolean", "false", "All hosts keep the disks of instances on shared storage, so a host " +
 			"can return to service after an interrupted evacuation without deleting them."},
 		{"verbose", "boolean", "false", "Accepted for compatibility; ignored."},

@@ -21,7 +21,7 @@ const User, Password, Project = "admin", "secrete", "admin"
 // BootstrapProject is the ID of the project admin in the default domain. The account's is "1".
 const BootstrapProject = "0"
 
-// Image describes a marked image. By default, it is shared and belongs to the account's project.
+// Image describes a marked image. By default, it is public and belongs to the account's project.
 type Image struct{ Owner, Visibility string }
 
 // Tokens of the administrator, of a member and a reader of the instances' project, and of a
@@ -215,7 +215,7 @@ func (c *Cloud) glance(w http.ResponseWriter, r *http.Request, path string) {
 	for _, id := range slices.Sorted(maps.Keys(c.Marked)) {
 		if strings.HasPrefix(id, "image") {
 			list = append(list, object{"id": id, "name": id, "tags": []string{"evacuable"}, "status": "active",
-				"owner": cmp.Or(c.Images[id].Owner, "1"), "visibility": cmp.Or(c.Images[id].Visibility, "shared")})
+				"owner": cmp.Or(c.Images[id].Owner, "1"), "visibility": cmp.Or(c.Images[id].Visibility, "public")})
 		}
 	}
 	c.answer(w, http.StatusOK, object{"images": list})
