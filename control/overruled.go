@@ -10,20 +10,21 @@ import (
 // A member that was cut off and not fenced returns with its records of remote connections, which the
 // others may have taken over. The scheduler would see each as failed or as active twice, and would fence
 // the remote node or restart its resources. The member therefore forgets these records, and the DC
-// ignores them until it has. That is safe because a remote node obeys only one member at a time.
+// ignores them until it has. That is safe because a remote node obeys only one member at a time: if
+// that was the returning one, the other learns it too, and the DC connects anew.
 
 // ListOverruledConnections returns those records. overruled are the members whose CIB gave way.
 func ListOverruledConnections(root *cib.Elem, overruled []string) (records []replica.Erasure) {
-	if len(overruled) == 0 {
-		return nil
-	}
-	others := root.Put(root.Child("status").Drop(func(ns *cib.Elem) bool {
-		return slices.Contains(overruled, ns.Get("uname"))
-	}))
 	for _, member := range overruled {
 		for _, history := range cib.NodeState(root, member).Path("lrm", "lrm_resources").Kids() {
 			node := history.ID()
-			if history.Get("type") == "remote" && !isCleanlyStopped(history) && hasWorkingConnection(others, node) {
+			isSuccessor := func(ns *cib.Elem) bool {
+				other := ns.Get("uname")
+				return ns.Get("in_ccm") == "true" && !slices.Contains(overruled, other) &&
+					keepsConnection(historyOf(root, other, node))
+			}
+			if history.Get("type") == "remote" && !isCleanlyStopped(history) && !isGuest(root, node) &&
+				slices.ContainsFunc(root.Child("status").Kids(), isSuccessor) {
 				records = append(records, replica.Erasure{Node: member, Rsc: node})
 			}
 		}
@@ -35,13 +36,21 @@ func isCleanlyStopped(history *cib.Elem) bool {
 	return !replica.Holds(history) && history.ChildID("lrm_rsc_op", history.ID()+"_last_failure_0") == nil
 }
 
-// hasWorkingConnection reports whether a member has a working connection to a remote node that is no guest.
-func hasWorkingConnection(root *cib.Elem, node string) bool {
-	if cib.NodeMaker(root.Path("configuration", "resources"), node).ID() != node {
-		return false
+// keepsConnection reports whether a member has or is making a connection, and is not giving it up.
+func keepsConnection(history *cib.Elem) bool {
+	last := history.ChildID("lrm_rsc_op", history.ID()+"_last_0")
+	if pending(last) {
+		return last.Get("operation") == "start"
 	}
-	member := holder(root, node, "")
-	return member != "" && reached(historyOf(root, member, node))
+	endsIt := func(op *cib.Elem) bool {
+		return atoi(op.Get("call-id")) >= atoi(last.Get("call-id")) &&
+			(op.Get("operation") == "migrate_to" || !pending(op) && op.Get("rc-code") != "0")
+	}
+	return reached(history) && !slices.ContainsFunc(history.Kids(), endsIt)
+}
+
+func isGuest(root *cib.Elem, node string) bool {
+	return cib.NodeMaker(root.Path("configuration", "resources"), node).ID() != node
 }
 
 // overruledConnection is such a record, with the transition key of its last operation.

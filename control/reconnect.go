@@ -151,7 +151,8 @@ func findSuperseded(root *cib.Elem) (erasures []replica.Erasure) {
 			if history.Get("type") != "remote" || ns.Get("in_ccm") == "true" && !hasFailedToStart(history) {
 				continue
 			}
-			if hasWorkingConnection(root, node) {
+			member := holder(root, node, "")
+			if member != "" && !isGuest(root, node) && reached(historyOf(root, member, node)) {
 				erasures = append(erasures, replica.Erasure{Node: ns.Get("uname"), Rsc: node})
 			}
 		}

@@ -158,9 +158,13 @@ func (m *Machine) TakenOver(f cluster.Facts, node string) effect.List {
 // ForgetOverruled forgets the connections that were taken over while this member was cut off.
 func (m *Machine) ForgetOverruled(f cluster.Facts, overruled []string) (out effect.List) {
 	for _, record := range control.ListOverruledConnections(f.CIB, overruled) {
-		if record.Node == f.Name {
-			out.Add(m.TakenOver(f, record.Rsc)...)
+		if record.Node != f.Name {
+			continue
 		}
+		// The link may still be redialing, which a probe would report as a second connection.
+		params := []cib.Attr{{Name: agent.StayAttached, Value: "true"}}
+		out.Add(m.run(agent.Call{Name: agent.Connection(), Rsc: record.Rsc, Op: "stop", Params: params}, disconnecting))
+		out.Add(m.TakenOver(f, record.Rsc)...)
 	}
 	return out
 }
