@@ -384,12 +384,6 @@ func (c *Control) synced(in Synced) {
 	c.become(Idle)
 }
 
-// patience ends the wait for a new cluster's nodes, or for those that are still heard.
-func (c *Control) patience() {
-	c.settle, c.patient = 0, false
-	c.become(Idle)
-}
-
 // diskTime is how long a change of the configuration is let reach the disks of all
 // members before it is planned with: who made it waits for that, not for the plan.
 const diskTime = 50 * time.Millisecond

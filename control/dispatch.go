@@ -157,6 +157,7 @@ func (c *Control) changed(in Changed) {
 	if u.Counts {
 		c.counted = 0 // what failed has asked for a plan already
 	} else if len(u.Attributes) > 0 && len(u.Completes) == 0 {
+		c.reviewStartup()
 		c.want(fmt.Sprintf("attribute %s of %s changed", u.Attributes[0].Name, u.Attributes[0].Node))
 	}
 	if len(u.Erasures) > 0 && len(u.Completes) == 0 && (c.transit.Active() == nil || c.outdated() && slices.ContainsFunc(u.Erasures, unplanned)) {

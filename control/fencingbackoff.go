@@ -2,9 +2,11 @@ package control
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"mainstay/cib"
+	"mainstay/fence"
 	"mainstay/graph"
 )
 
@@ -22,7 +24,7 @@ const (
 func (c *Control) UnfinishedFencings() int { return c.cfg.UnfinishedFencings }
 
 func (c *Control) countFencing(a *graph.Action) {
-	if len(c.view.Members) == 1 && c.isPeer(a.Node) {
+	if c.cfg.Nodes == 2 && len(c.view.Members) == 1 && c.isPeer(a.Node) {
 		c.cfg.UnfinishedFencings++
 	}
 }
@@ -38,12 +40,25 @@ func (c *Control) isPeer(name string) bool {
 
 func (c *Control) needsBackoff() bool { return c.cfg.UnfinishedFencings > 1 }
 
-// beginBackoff extends the startup wait. A node without quorum must not wait to stop its resources.
+// needsPlanNow reports whether this node has to stop its resources, or to connect to a remote node
+// before the watchdog resets that.
+func (c *Control) needsPlanNow(root *cib.Elem) bool {
+	shutdown, _ := cib.Transient(cib.NodeState(root, c.cfg.Name), "", "shutdown")
+	if root.Get("have-quorum") != "1" || atoi(shutdown) != 0 {
+		return true
+	}
+	setup := fence.FromCIB(root)
+	return slices.ContainsFunc(root.Path("configuration", "nodes").Kids(), func(n *cib.Elem) bool {
+		return setup.Watchdog != 0 && !cib.IsMember(n) && setup.NeedsWatchdog(n.Get("uname"))
+	})
+}
+
+// beginBackoff extends the startup wait.
 func (c *Control) beginBackoff(in Synced) {
 	if len(in.View.Members) > 1 {
 		c.cfg.UnfinishedFencings = 0
 	}
-	if !in.New || c.startup == 0 || !c.needsBackoff() || in.CIB.Get("have-quorum") != "1" {
+	if !in.New || c.startup == 0 || !c.needsBackoff() || c.needsPlanNow(in.CIB) {
 		return
 	}
 	wait := firstFencingBackoff << min(c.cfg.UnfinishedFencings-2, maxBackoffDoublings)

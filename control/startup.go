@@ -38,9 +38,9 @@ func (c *Control) resumesAlone(root *cib.Elem) bool {
 	})
 }
 
-// reviewStartup ends the wait if that vote has come, or if quorum is lost during a backoff.
+// reviewStartup ends the wait if that vote has come, or if a backoff cannot go on.
 func (c *Control) reviewStartup() {
-	mustStop := c.needsBackoff() && c.root.Get("have-quorum") != "1"
+	mustStop := c.needsBackoff() && c.needsPlanNow(c.root)
 	if c.settle != 0 && c.settle == c.startup && (mustStop || c.resumesAlone(c.root)) {
 		c.startup = 0
 		c.patience()
@@ -68,3 +68,9 @@ func (c *Control) waitsWithoutResources() bool {
 
 // AwaitsAdmission reports whether this node runs nothing, and makes no plan until the others admit it.
 func (c *Control) AwaitsAdmission() bool { return c.excluded && c.waitsWithoutResources() }
+
+// patience ends the wait for a new cluster's nodes, or for those that are still heard.
+func (c *Control) patience() {
+	c.settle, c.patient = 0, false
+	c.become(Idle)
+}
