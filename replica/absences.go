@@ -21,6 +21,16 @@ type savedAbsences struct {
 // InheritedAttributes returns the attributes of remote nodes that only the previous daemon knew.
 func (r *Replica) InheritedAttributes() evidence.RemoteAttributes { return r.absences.inherited }
 
+// dropOutdatedAttributes discards them if another member has had quorum since. A promotion score may
+// have changed meanwhile.
+func (r *Replica) dropOutdatedAttributes() {
+	for _, m := range r.view.Members {
+		if r.heads[m].Mandate > r.heads[r.cfg.Self].Mandate {
+			r.absences.inherited = nil
+		}
+	}
+}
+
 // restoreAbsences takes over what the previous daemon knew of the other nodes.
 func (r *Replica) restoreAbsences(a evidence.Absences) {
 	r.root = a.Restore(r.root)

@@ -399,6 +399,9 @@ func (r *Replica) apply(u *Update) []Effect {
 	r.saw(u)
 	r.touch(old, u)
 	var out []Effect
+	for _, a := range u.Attributes {
+		r.absences.inherited = r.absences.inherited.Without(a.Node, a.Name)
+	}
 	if u.Origin == r.cfg.Self && len(u.Attributes) > 0 {
 		out = append(out, Own{u})
 	}

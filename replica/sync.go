@@ -213,6 +213,7 @@ func (r *Replica) agree(out []Effect, replaced bool) []Effect {
 		r.joined = r.view.Ring.Seq
 	}
 	r.agreeNames()
+	r.dropOutdatedAttributes()
 	root, config := r.membership(r.absentees(r.withTickets(old)))
 	root = r.cfg.Shared.same(root)
 	r.root = root

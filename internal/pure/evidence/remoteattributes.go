@@ -47,3 +47,17 @@ func (list RemoteAttributes) FindMissing(root *cib.Elem, node string) *cib.Elem 
 	}
 	return list[i].WithKids(sets)
 }
+
+// Without leaves out an attribute that has been written or deleted since.
+func (list RemoteAttributes) Without(node, name string) RemoteAttributes {
+	list = slices.Clone(list)
+	for i, attributes := range list {
+		if attributes.ID() != node {
+			continue
+		}
+		for _, set := range attributes.Kids() {
+			list[i] = list[i].Put(set.Drop(func(pair *cib.Elem) bool { return pair.Get("name") == name }))
+		}
+	}
+	return list
+}

@@ -24,6 +24,10 @@ func TestSavedRemoteAttributesYieldToNewerKnowledge(t *testing.T) {
 		return text + `</instance_attributes></transient_attributes>`
 	}
 	saved := ListRemoteAttributes(withState(attributes("a", "b", "shutdown")))
+	left := saved.Without("far", "a").Without("near", "b").FindMissing(withState(`>`), "far")
+	if pairs := left.Child("instance_attributes").Kids(); len(pairs) != 1 || pairs[0].ID() != "b" {
+		t.Errorf("after a was deleted, restored %v", left)
+	}
 	for rest, want := range map[string]string{
 		`>`: "a b", attributes("a"): "b", `><lrm/>`: "", ` node_fenced="7">`: "", ` expected="down">`: "",
 	} {
