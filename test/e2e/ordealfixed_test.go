@@ -15,7 +15,8 @@ import (
 func TestFixedOrdeals(t *testing.T) {
 	const rounds = 3
 	deb := findOrdealPackage(t)
-	for _, seed := range []uint64{1, 2, 3} {
+	// pair/pgsql, remote/shared and pair/redis. A change of tasks.txt changes their rounds.
+	for _, seed := range []uint64{45, 56, 71} {
 		script, err := chaos.Draw(seed, rounds)
 		if err != nil {
 			t.Fatal(err)
