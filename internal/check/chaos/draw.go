@@ -61,7 +61,11 @@ func (g generator) drawRound(task Round) Round {
 	}
 	if !r.Tags.Has("reverts") {
 		mark := fmt.Sprint("mark", g.Uint32())
-		g.insert(&r, Step{pick(g, "active", "standby"), Tags{"stores=" + mark}, "crm_attribute -n mark -v " + mark})
+		tags := Tags{"stores=" + mark}
+		if !r.Tags.Has("available") { // the task may have stopped the node's daemon
+			tags = tags.with("may-fail")
+		}
+		g.insert(&r, Step{pick(g, "active", "standby"), tags, "crm_attribute -n mark -v " + mark})
 	}
 	faults := pick(g, 0, 0, 0, 0, 1, 1, 2, 4)
 	if r.Task == "idle" {
