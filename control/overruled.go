@@ -7,13 +7,13 @@ import (
 	"mainstay/replica"
 )
 
-// A member that was cut off and not fenced returns with its records of remote connections, which the
+// An isolated member that was not fenced returns with its records of remote connections, which the
 // others may have taken over. The scheduler would see each as failed or as active twice, and would fence
 // the remote node or restart its resources. The member therefore forgets these records, and the DC
 // ignores them until it has. That is safe because a remote node obeys only one member at a time: if
-// that was the returning one, the other learns it too, and the DC connects anew.
+// that was the returning one, the other learns it too, and the DC reconnects.
 
-// ListOverruledConnections returns those records. overruled are the members whose CIB gave way.
+// ListOverruledConnections returns those records. overruled are the members whose CIB was superseded.
 func ListOverruledConnections(root *cib.Elem, overruled []string) (records []replica.Erasure) {
 	for _, member := range overruled {
 		for _, history := range cib.NodeState(root, member).Path("lrm", "lrm_resources").Kids() {

@@ -155,7 +155,7 @@ func (m *Machine) TakenOver(f cluster.Facts, node string) effect.List {
 	return effect.List{effect.Executor{In: lrm.Forget{Rsc: node, Wall: f.Unix()}}}
 }
 
-// ForgetOverruled forgets the connections that were taken over while this member was cut off.
+// ForgetOverruled forgets the connections that were taken over while this member was isolated.
 func (m *Machine) ForgetOverruled(f cluster.Facts, overruled []string) (out effect.List) {
 	for _, record := range control.ListOverruledConnections(f.CIB, overruled) {
 		if record.Node != f.Name {

@@ -159,11 +159,11 @@ func (l *Log) follow(s engine.State) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	joined := l.arrivals.Observe(s)
-	if joined && l.registry != nil { // every member: the coordinator may be the one that was away
+	if joined && l.registry != nil { // every member: the coordinator may be the node that has rejoined
 		l.queue.Add(l.registry.Share)
 	}
 	isDC := s.Coordinator == l.bus.Self
-	offers := joined && (isDC || l.wasDC) // the new DC may be the one that was away
+	offers := joined && (isDC || l.wasDC) // the new DC may be the node that has rejoined
 	if s.Synced {
 		l.wasDC = isDC
 	}
