@@ -11,6 +11,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/cib/option"
+	"mainstay/control"
 	"mainstay/errand"
 	"mainstay/graph"
 	"mainstay/internal/api/client"
@@ -121,6 +122,7 @@ type waiter struct {
 	began   time.Time
 	alone   time.Time       // since when there is no quorum, zero: there is
 	work    []*graph.Action // that is left
+	running []string        // operations in progress, if no other work is left
 	errands []errand.Errand // that are under way
 	stalled int             // how often in turn nobody went on with them
 }
@@ -133,11 +135,14 @@ func (w *waiter) rest(root *cib.Elem) *sched.Result {
 	} else if w.alone.IsZero() {
 		w.alone = w.env.Now()
 	}
-	in := sched.Input{CIB: sched.Unreached(root), Now: w.env.Now()}
+	in := sched.Input{CIB: sched.Unreached(control.BanFormerPrimaries(root)), Now: w.env.Now()}
 	in.Options.Reasons = true
 	plan := sched.Schedule(in)
 	w.work, w.errands = plan.Graph.Work(), errand.List(root)
-	if len(w.work) > 0 || len(w.errands) > 0 || !w.alone.IsZero() {
+	if w.running = nil; len(w.work) == 0 && !w.env.Offline {
+		w.running = listRunningOperations(root)
+	}
+	if len(w.work) > 0 || len(w.running) > 0 || len(w.errands) > 0 || !w.alone.IsZero() {
 		return nil
 	}
 	return plan
@@ -145,7 +150,7 @@ func (w *waiter) rest(root *cib.Elem) *sched.Result {
 
 // late says what was not done in time.
 func (w *waiter) late(limit time.Duration, err error) error {
-	var left []string
+	left := slices.Clone(w.running)
 	for _, e := range w.errands {
 		left = append(left, e.String())
 	}

@@ -102,3 +102,26 @@ func TestBusyClusterIsEvaluatedOncePerPoll(t *testing.T) {
 		})
 	}
 }
+
+// While a resource stops for a restart, its history no longer shows why, and the plan is empty.
+func TestWaitsForRunningOperation(t *testing.T) {
+	root, err := cib.Parse([]byte(`<cib validate-with="pacemaker-3.9" have-quorum="1"><configuration>
+<crm_config><cluster_property_set id="o"><nvpair id="f" name="stonith-enabled" value="false"/></cluster_property_set>
+</crm_config><nodes><node id="1" uname="node1"/></nodes>
+<resources><primitive id="db" class="ocf" provider="heartbeat" type="Dummy"/></resources><constraints/></configuration>
+<status><node_state id="1" uname="node1" in_ccm="true" crmd="online" join="member" expected="member">
+<lrm id="1"><lrm_resources><lrm_resource id="db" class="ocf" provider="heartbeat" type="Dummy">
+<lrm_rsc_op id="db_last_0" operation_key="db_stop_0" operation="stop" interval="0" call-id="-1" rc-code="193"
+ op-status="-1" transition-key="1:1:0:x" transition-magic="-1:193;1:1:0:x"/>
+</lrm_resource></lrm_resources></lrm></node_state></status></cib>`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	w, _ := waiting(t)
+	if w.rest(root) != nil {
+		t.Error("the cluster counts as idle")
+	}
+	if err := w.late(time.Second, nil); !strings.Contains(err.Error(), "db_stop_0 on node1") {
+		t.Error(err)
+	}
+}
