@@ -72,6 +72,8 @@ type Config struct {
 	// might have taken over what ran here, and ended; AbandonedSince when, at the latest.
 	Abandoned      bool
 	AbandonedSince time.Duration
+	// WatchdogExpiry is the time until which that daemon had put off the reset; 0 if it is unknown.
+	WatchdogExpiry time.Duration
 	Base           *cib.Elem         // of the configuration, found in BaseFile; nil: none
 	Lost           []ops.Lost        // found in LostIndex
 	Fencing        fence.Remember    // found in FencingFile

@@ -66,12 +66,13 @@ type Watchdog struct {
 	Live       bool // it may be fed
 	Stakes     bool // other nodes may recover this node's resources once it is not
 	Overdue    bool // an earlier daemon stopped feeding it too long ago: the host must be reset now
+	Inherited  bool // though not Live, it may be fed, because that daemon had put off the reset further
 	Err        error
 }
 
 func newSelfFence(cfg Config, f cluster.Facts) *selffence.Machine {
 	return selffence.New(selffence.Config{HasWatchdog: cfg.Watchdog, SBDTimeout: cfg.SBDTimeout, UsesDisks: cfg.DiskTime > 0, NoSBD: cfg.NoSBD,
-		SameBoot: cfg.SameBoot, Abandoned: cfg.Abandoned, AbandonedSince: cfg.AbandonedSince,
+		SameBoot: cfg.SameBoot, Abandoned: cfg.Abandoned, AbandonedSince: cfg.AbandonedSince, Expiry: cfg.WatchdogExpiry,
 		Reports: convertReports[message.ArmingRecord](cfg.Arming)}, f, fence.FromCIB(cfg.Saved))
 }
 

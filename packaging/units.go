@@ -22,14 +22,17 @@ var node string
 var remote string
 
 // Node is the unit of the node daemon, for a program that lies elsewhere, too.
-func Node(program string) string { return strings.Replace(node, Program+" ", program+" ", 1) }
+func Node(program string) string { return strings.ReplaceAll(node, Program+" ", program+" ") }
 
 // Remote is the same of a remote node.
-func Remote(program string) string { return strings.Replace(remote, Program+" ", program+" ", 1) }
+func Remote(program string) string { return strings.ReplaceAll(remote, Program+" ", program+" ") }
 
 // former are digests of the units that "mainstay init" wrote in earlier releases,
 // without their programs; deb/postinst knows them, too.
-var former = []string{"6e47bf9358069d9f09f8df3cc7e4548ee41209c549e1a4312dba72ef8c9bad77"}
+var former = []string{
+	"6e47bf9358069d9f09f8df3cc7e4548ee41209c549e1a4312dba72ef8c9bad77",
+	"df0ec26b98e3767f2538a58a41879158e036492880320159f2ce1e242c0f92b2", // 0.1.0
+}
 
 var command = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`(?m)^ExecStart=.*$`) })
 

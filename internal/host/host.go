@@ -160,6 +160,8 @@ type WatchdogState struct {
 	// not disarm it; Since is the monotonic time at which that was found out first.
 	Abandoned bool
 	Since     time.Duration
+	// Expiry is the monotonic time until which that daemon had put off the reset; 0 if it is unknown.
+	Expiry time.Duration
 }
 
 // Rand is the source of all random numbers.

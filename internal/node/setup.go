@@ -96,6 +96,7 @@ func NewLoop(s Setup) (*Loop, error) {
 	ec.Incarnation = uint64(s.Host.Wall().UnixNano())
 	dog := s.Host.WatchdogState()
 	ec.Watchdog, ec.Abandoned, ec.AbandonedSince = dog.Present, dog.Abandoned, dog.Since
+	ec.WatchdogExpiry = dog.Expiry
 	ec.DiskTime, ec.NoSBD, ec.Elapsed = s.DiskTime, s.NoSBD, s.Elapsed
 	ec.AsyncPlanning, ec.SBDTimeout = s.Planner != nil, s.SBDTimeout
 	ec.ReportMembers = s.ProcessGroups != nil

@@ -95,6 +95,8 @@ func (l *Loop) watchdog() {
 	case w.Live:
 		l.host.Feed(w.Stakes)
 		l.hungry(false, w)
+	case w.Inherited:
+		l.host.Feed(false) // it stays abandoned
 	case w.Overdue:
 		l.host.Panic("the watchdog was not fed in time; other nodes may already have recovered this node's resources", true)
 	default:

@@ -75,6 +75,22 @@ func TestWatchdog(t *testing.T) {
 	l.bitten(t)
 }
 
+// TestWatchdogAfterExit kills a hung daemon, which makes the kernel feed the watchdog, and lets no other start.
+func TestWatchdogAfterExit(t *testing.T) {
+	g := openMachines(t, playground.Options{Nodes: 1, Plain: true})
+	g.equip(t, "modprobe softdog", "node1")
+	g.complete(t)
+	l := g.lifeOf(t, "node1")
+	g.does(t, "node1", countOnWatchdogs)
+	g.shows(t, "node1", daemonLog+" | grep armed", `"timeout_ms":28000`)
+	g.does(t, "node1", "mount --bind /dev/null /etc/mainstay/cluster.conf; kill -STOP "+daemonPID)
+	g.during(t, 8*time.Second, "the machine outlives a stall", l.lasts)
+	g.does(t, "node1", "p="+daemonPID+"; kill -KILL $p; tail --pid $p -f /dev/null")
+	g.does(t, "node1", "mainstay restore-watchdog /run/mainstay/watchdog")
+	g.does(t, "node1", "test $(cat /sys/class/watchdog/watchdog0/timeout) -le 20")
+	l.bitten(t)
+}
+
 // TestWatchdogRefused: a device that refuses a timeout gets a shorter one.
 func TestWatchdogRefused(t *testing.T) {
 	g := openMachines(t, playground.Options{Nodes: 1, Plain: true})

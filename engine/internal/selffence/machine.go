@@ -26,6 +26,8 @@
 // after the last renewal of a lease, and the renewal precedes the exclusion. A device that cannot be
 // set so high is fed longer by the difference. The reset thus follows the exclusion within S + d + T.
 // A daemon that starts in between arms the device for d once more, so the others wait W + T.
+// It may find no membership within d, because the ring waits for a stalled node. Until it meets another
+// node, it therefore feeds the device as long as that postpones the reset no further than its predecessor did.
 //
 // # Extensions
 //
@@ -59,6 +61,7 @@ type Config struct {
 	// AbandonedSince at the latest.
 	Abandoned      bool
 	AbandonedSince time.Duration
+	Expiry         time.Duration                   // until when it had put off the reset; 0: unknown
 	Reports        map[string]message.ArmingRecord // as last stored; nil: none
 }
 
@@ -77,6 +80,7 @@ type Machine struct {
 
 	mayRunResources bool          // the node has had quorum in this boot
 	abandoned       bool          // as in Config, until this daemon may feed the watchdog
+	inheritedExpiry time.Duration // until when an abandoned watchdog may be kept from expiring
 	formingSince    time.Duration // 0 while the provider is operational
 	lease           lease
 
@@ -92,6 +96,10 @@ type Machine struct {
 // assumes that the daemon does not start unless it can arm the watchdog that the setup requires.
 func New(cfg Config, f cluster.Facts, setup fence.Setup) *Machine {
 	m := &Machine{cfg: cfg, terms: readTerms(f, setup), mayRunResources: cfg.Abandoned, abandoned: cfg.Abandoned}
+	// An expiry within d may come from merely arming the device, which each daemon of a crash loop does.
+	if cfg.Expiry > f.Now+baseTimeout(f, m.terms.fenceWait) {
+		m.inheritedExpiry = cfg.Expiry
+	}
 	own := fence.Arming{NoWatchdog: m.terms.fenceWait == 0, WatchdogTimeout: m.terms.fenceWait, NoSBD: cfg.NoSBD}
 	if m.terms.fenceWait > 0 {
 		own.Extension = f.Tolerance
@@ -131,6 +139,9 @@ func trackAbsence(since time.Duration, holds bool, now time.Duration) time.Durat
 // Observe must follow every step of the engine. contact is nil unless the provider grants leases.
 func (m *Machine) Observe(f cluster.Facts, contact Contact) {
 	m.formingSince = trackAbsence(m.formingSince, f.Operational, f.Now)
+	if m.abandoned && len(f.View.Members) > 1 { // this daemon's report may shorten the others' wait
+		m.inheritedExpiry = min(m.inheritedExpiry, f.Now+baseTimeout(f, m.terms.fenceWait))
+	}
 	if contact != nil && m.ResetsWithoutQuorum() && f.Votes.Quorate && !hasRival(f) {
 		m.lease.observe(f, contact)
 	}

@@ -241,3 +241,29 @@ func TestOthersWaitAtLeastTheTolerance(t *testing.T) {
 		}
 	}
 }
+
+func TestInheritedExpiry(t *testing.T) {
+	const s = time.Second
+	for name, c := range map[string]struct {
+		since, expiry time.Duration // from the daemon's start
+		members       int
+		lastFeed      time.Duration // 0: none
+		overdueAfter  time.Duration
+	}{
+		"alone":                   {0, 10 * s, 1, 7 * s, 10 * s},
+		"joined without a quorum": {0, 10 * s, 2, 0, 3 * s},
+		"crash loop":              {-2 * s, 3 * s, 1, 0, s},
+	} {
+		f := clustertest.Facts(5)
+		f.Votes.Quorate, f.Synced, f.View.Members = false, false, f.View.Members[:c.members]
+		m := New(Config{HasWatchdog: true, SameBoot: true, Abandoned: true, AbandonedSince: f.Now + c.since,
+			Expiry: f.Now + c.expiry}, f, watchdogSetup(10*s))
+		m.Observe(f, nil)
+		for at := s; at < 15*s; at += s {
+			w := m.Watchdog(f, f.Now+at)
+			if w.Live || w.Inherited != (at <= c.lastFeed) || w.Overdue != (at > c.overdueAfter) {
+				t.Errorf("%s, after %v: %+v", name, at, w)
+			}
+		}
+	}
+}

@@ -18,6 +18,7 @@ type Watchdog struct {
 	Live       bool
 	Stakes     bool
 	Overdue    bool
+	Inherited  bool
 	Err        error
 }
 
@@ -49,7 +50,10 @@ func (m *Machine) Watchdog(f cluster.Facts, now time.Duration) Watchdog {
 		}
 	}
 	w.Live = !relied || !m.mayRunResources || m.mayFeed(f, now)
-	w.Overdue = m.abandoned && !w.Live && now-m.cfg.AbandonedSince > w.Timeout
+	if m.abandoned && !w.Live {
+		w.Inherited = now+w.Timeout <= m.inheritedExpiry
+		w.Overdue = now > max(m.cfg.AbandonedSince+w.Timeout, m.inheritedExpiry)
+	}
 	return w
 }
 

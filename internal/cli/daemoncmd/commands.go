@@ -14,5 +14,6 @@ type app struct{ command.Base }
 // Commands returns the top-level commands of this family.
 func Commands(s *session.Session) []*cobra.Command {
 	a := &app{Base: command.Base{Session: s}}
-	return []*cobra.Command{a.runCommand(), a.remoteCommand(), a.replaceCommand(), a.metricsCommand()}
+	return []*cobra.Command{a.runCommand(), a.remoteCommand(), a.replaceCommand(), a.metricsCommand(),
+		restoreWatchdogCommand()}
 }

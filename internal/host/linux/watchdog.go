@@ -46,14 +46,15 @@ type watchdog struct {
 	now  func() time.Duration
 	log  *slog.Logger
 
-	sysfs string
+	sysfs  string
+	expiry expiryFile
 
 	mu      sync.Mutex
 	timer   timer
 	idle    *idleTimer
 	timeout time.Duration
 	noted   string // what the mark says
-	food    chan time.Time
+	food    chan feeding
 	ended   chan struct{}
 }
 
@@ -61,7 +62,8 @@ func newWatchdog(path, mark string, now func() time.Duration, log *slog.Logger) 
 	if path == "" {
 		path = DefaultWatchdog
 	}
-	return &watchdog{path: path, mark: mark, open: openTimer, now: now, log: log, sysfs: sysfsRoot}
+	return &watchdog{path: path, mark: mark, open: openTimer, now: now, log: log, sysfs: sysfsRoot,
+		expiry: expiryFile{mark: mark}}
 }
 
 // The words of the mark: the time since which nobody has fed, 0 while somebody does.
@@ -79,7 +81,7 @@ func (w *watchdog) state() host.WatchdogState {
 	if w.mark == "" || err != nil {
 		return s
 	}
-	s.Abandoned = true
+	s.Abandoned, s.Expiry = true, w.expiry.read().At
 	if n, err := strconv.ParseInt(strings.TrimSpace(string(text)), 10, 64); err == nil && n > 0 {
 		s.Since = time.Duration(n)
 	} else {
@@ -102,9 +104,10 @@ func (w *watchdog) arm(timeout, pretimeout time.Duration, relied bool) (time.Dur
 		if err != nil {
 			return 0, err
 		}
-		w.timer, w.food, w.ended = t, make(chan time.Time, 1), make(chan struct{})
+		w.timer, w.food, w.ended = t, make(chan feeding, 1), make(chan struct{})
 		go w.run(t, w.food, w.ended)
 	}
+	began := w.now()
 	got, pre, err := w.set(int(timeout/time.Second), int(pretimeout/time.Second), relied)
 	switch {
 	case err != nil && opened:
@@ -116,6 +119,7 @@ func (w *watchdog) arm(timeout, pretimeout time.Duration, relied bool) (time.Dur
 		w.log.Warn("watchdog does not support a pretimeout", "device", w.path)
 	}
 	w.timeout = time.Duration(got) * time.Second
+	w.expiry.recordArming(watchdogExpiry{w.path, w.timeout, pretimeout, began + w.timeout})
 	w.log.Info("watchdog armed", "event", "watchdog", "device", w.path, "timeout_ms", w.timeout.Milliseconds(), "pretimeout_s", pre)
 	return w.timeout, nil
 }
@@ -193,9 +197,15 @@ func (w *watchdog) feed(stakes bool) {
 		}
 	}
 	select {
-	case w.food <- time.Now():
+	case w.food <- feeding{time.Now(), w.now()}:
 	default: // the last one is still on its way
 	}
+}
+
+// feeding is a request to feed the device.
+type feeding struct {
+	queued   time.Time
+	boottime time.Duration
 }
 
 // stale is how old food may get on its way to the device.
@@ -209,15 +219,17 @@ func boottime() time.Duration {
 }
 
 // run carries food to the device; what got stale on the way is not given.
-func (w *watchdog) run(t timer, food <-chan time.Time, ended chan<- struct{}) {
+func (w *watchdog) run(t timer, food <-chan feeding, ended chan<- struct{}) {
 	defer close(ended)
 	failed := false
 	for at := range food {
-		if time.Since(at) > stale {
+		if time.Since(at.queued) > stale {
 			continue
 		}
 		err := t.feed()
-		if err != nil && !failed {
+		if err == nil {
+			w.expiry.recordFeeding(at.boottime)
+		} else if !failed {
 			w.log.Error("cannot feed the watchdog", "device", w.path, "error", err)
 		}
 		failed = err != nil

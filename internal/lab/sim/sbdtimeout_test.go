@@ -164,3 +164,22 @@ func TestSimRestartDuringStallResetsNoMajority(t *testing.T) {
 		}
 	}
 }
+
+// A restarted daemon has no membership while the ring waits for a third node. Its reset would also
+// cost the remaining node its quorum.
+func TestSimRestartDuringStallResetsNoNode(t *testing.T) {
+	for _, restarted := range []string{"n1", "n2"} {
+		for _, after := range []time.Duration{0, time.Second, 4 * time.Second, 8 * time.Second} {
+			c := disklessSBD(t, 1, Options{Token: time.Second, Tolerance: 8 * time.Second}, "10s", "", 0, 0, 0)
+			c.Inject(Fault{Kind: Pause, Node: "n3"})
+			c.Run(c.Now + after)
+			c.Machine(restarted).KillDaemon()
+			c.Run(c.Now + 200*time.Millisecond)
+			c.Machine(restarted).StartDaemon()
+			c.Run(c.Now + time.Minute)
+			if !c.Machine("n1").powered || !c.Machine("n2").powered || len(c.Broken()) > 0 {
+				t.Fatalf("restart of %s after %v: %v\n%s", restarted, after, c.Broken(), c.Timeline())
+			}
+		}
+	}
+}

@@ -12,6 +12,7 @@ type dog struct {
 	timeout time.Duration // 0: not armed
 	fed     int           // counts feedings
 	stakes  bool
+	expiry  time.Duration
 	since   time.Duration // when a daemon found it abandoned, 0: it is not
 }
 
@@ -20,7 +21,7 @@ func (m *Machine) WatchdogState() host.WatchdogState {
 	if m.dog.stakes && m.dog.since == 0 {
 		m.dog.since = m.Now()
 	}
-	return host.WatchdogState{Present: true, Abandoned: m.dog.stakes, Since: m.dog.since}
+	return host.WatchdogState{Present: true, Abandoned: m.dog.stakes, Since: m.dog.since, Expiry: m.dog.expiry}
 }
 
 // Arm implements host.Watchdog.
@@ -32,7 +33,9 @@ func (m *Machine) Arm(timeout, _ time.Duration, _ bool) (time.Duration, error) {
 
 // Feed implements host.Watchdog.
 func (m *Machine) Feed(stakes bool) {
-	m.dog.stakes, m.dog.since = m.dog.stakes || stakes, 0
+	if stakes {
+		m.dog.stakes, m.dog.since = true, 0
+	}
 	m.watch()
 }
 
@@ -48,6 +51,7 @@ func (m *Machine) Disarm() {
 // watch resets the machine unless it is fed again in time.
 func (m *Machine) watch() {
 	m.dog.fed++
+	m.dog.expiry = m.Now() + m.dog.timeout
 	fed := m.dog.fed
 	m.world.after(m.dog.timeout, func() {
 		if m.dog.fed != fed || !m.powered || m.dog.timeout == 0 {

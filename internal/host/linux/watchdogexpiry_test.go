@@ -1,0 +1,59 @@
+package linux
+
+import (
+	"path/filepath"
+	"testing"
+	"time"
+)
+
+// abandonWatchdog arms a watchdog for 11 s, feeds it an hour later, and returns what the next process finds.
+func abandonWatchdog(t *testing.T, stakes bool, after time.Duration) (*watchdog, *fakeTimer) {
+	t.Helper()
+	mark := filepath.Join(t.TempDir(), "watchdog")
+	first, now := newFakeDog(t, &fakeTimer{}, mark)
+	if _, err := first.arm(11*time.Second, 0, true); err != nil {
+		t.Fatal(err)
+	}
+	*now += time.Hour
+	first.feed(stakes)
+	close(first.food)
+	<-first.ended
+	device := &fakeTimer{}
+	next, later := newFakeDog(t, device, mark)
+	*later = *now + after
+	return next, device
+}
+
+func TestWatchdogExpiryIsInheritedOnce(t *testing.T) {
+	w, _ := abandonWatchdog(t, true, time.Second)
+	if left := w.state().Expiry - w.now(); left != 10*time.Second {
+		t.Errorf("the second daemon has %v", left)
+	}
+	if _, err := w.arm(3*time.Second, 0, true); err != nil {
+		t.Fatal(err)
+	}
+	defer w.disarm()
+	if left := w.state().Expiry - w.now(); left != 3*time.Second {
+		t.Errorf("the third daemon has %v", left)
+	}
+}
+
+func TestWatchdogExpiryIsRestored(t *testing.T) {
+	for name, c := range map[string]struct {
+		stakes bool
+		after  time.Duration
+		want   int // 0: the device is left alone
+	}{
+		"it was being fed":    {true, time.Second / 2, 0},
+		"it was starving":     {true, 6500 * time.Millisecond, 4},
+		"it is overdue":       {true, 12 * time.Second, shortest},
+		"the record is old":   {true, time.Hour, 0},
+		"nobody relies on it": {false, 6 * time.Second, 0},
+	} {
+		w, device := abandonWatchdog(t, c.stakes, c.after)
+		err := w.restoreExpiry()
+		if err != nil || device.timeout != c.want || device.left != (c.want > 0) || device.disarmed {
+			t.Errorf("%s: %+v, %v", name, device, err)
+		}
+	}
+}
