@@ -127,3 +127,20 @@ func TestRejoiningEndsIfAllPeersAreDown(t *testing.T) {
 		}
 	}
 }
+
+func TestInheritedAttributesYieldToLaterQuorum(t *testing.T) {
+	for _, othersContinued := range []bool{false, true} {
+		w := newWorld(t, 3)
+		w.view(true, 1, 2, 3)
+		if othersContinued {
+			w.view(true, 2, 3)
+		}
+		w.restart(1, true)
+		r := w.nodes[1].r
+		r.absences.inherited = []*cib.Elem{cib.New("node_state").With("id", "far").With("uname", "far")}
+		w.view(true, 1, 2, 3)
+		if isDropped := len(r.InheritedAttributes()) == 0; isDropped != othersContinued {
+			t.Errorf("the others continued: %v; dropped: %v", othersContinued, isDropped)
+		}
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/engine"
 	"mainstay/ops"
 )
 
@@ -133,3 +134,50 @@ func TestSiteCrashingDaemonLetsItsPeerBoot(t *testing.T) {
 
 // A node that has rebooted as the only configured one was no minority before its peer is added.
 func TestSiteSoleNodeGetsPeer(t *testing.T) { play(t, 266319974, Profile{Operated: true}) }
+
+func TestSiteConfirmationEndsFencingBackoff(t *testing.T) {
+	s := startSite(t, "n2")
+	s.perform(action{run: setStandby("on")}, s.Machine("n1")) // so that only the fencing crashes it
+	s.lasting = Fault{Kind: DaemonKill, Node: "n1"}
+	s.Inject(Fault{Kind: Dead, Node: "n2"})
+	s.crashInOperations(s.Machine("n1"))
+	for limit := s.Now + 10*time.Minute; !strings.Contains(s.Story(), "2m0s longer"); s.Run(s.Now + time.Second) {
+		if s.Now > limit || s.stopped() {
+			t.Fatalf("n1 does not back off: %v", s.Broken())
+		}
+	}
+	s.lasting = Fault{}
+	s.Cluster.Ask("n1", ops.ConfirmOff{Node: "n2"}, func(engine.Reply) {})
+	limit := s.Now + time.Minute
+	s.perform(action{run: setStandby("off")}, s.Machine("n1"))
+	if !s.RunWhile(func() bool { return s.Agents.Role("app", "n1") != Started }, limit) || s.Now > limit {
+		t.Error("n1 still waits for its peer")
+	}
+	requireLaws(t, s)
+}
+
+// Unlike the minority of a larger cluster, both members of a pair have had quorum.
+func TestSiteRemoteNodeOutlivesUnfencedSplit(t *testing.T) {
+	for _, maintenance := range []string{"false", "true"} {
+		s := startSite(t, "far", "far")
+		far := s.Machine("far")
+		setMaintenance := func(value string) {
+			edit := ops.Edit{Edits: []cib.Edit{propertyEdit("maintenance-mode", value)}}
+			s.perform(action{run: requesting(edit)}, s.Machines[0])
+		}
+		setMaintenance(maintenance)
+		cut := Fault{Kind: LinkCut, Node: far.Governor().Name, Link: AllLinks}
+		noFencing := Fault{Kind: DeviceFails, Times: -1}
+		s.Inject(noFencing)
+		s.Inject(cut)
+		s.Run(s.Now + 40*time.Second)
+		s.Repair(cut)
+		s.Run(s.Now + 5*time.Second)
+		s.Repair(noFencing)
+		setMaintenance("false")
+		s.judge()
+		if requireLaws(t, s); far.boots != 1 || s.Agents.Role("app", "far") != Started {
+			t.Errorf("maintenance-mode=%s: the remote node was disturbed", maintenance)
+		}
+	}
+}
