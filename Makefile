@@ -308,11 +308,12 @@ openstack-debian12: build bin/kernel ## Test the generated cloud on Debian 12, G
 	$(call e2e,e2e openstack colo,8h,openstack-debian12) -kernel $(CURDIR)/bin/kernel -rounds $(ROUNDS) -cloud-root $(abspath $(CLOUD12_ROOT))
 
 ordeal: PROGRAM := $(CURDIR)/bin/skew/mainstay
-ordeal: ## Run the chaos test for MINUTES=n: SEED=n, SETUP=pattern, PACKAGE=file.deb, REPLAY=script
+ordeal: ROUNDS := 8
+ordeal: ## Run the chaos test for MINUTES=n: SEED=n, ROUNDS=n, SETUP=pattern, PACKAGE=file.deb, REPLAY=script
 	@.ci/deps @ordeal
 	$(if $(PACKAGE),,go build -tags skew -ldflags '$(LDFLAGS)' -o $(PROGRAM) ./cmd/mainstay)
 	$(call e2e,e2e,24h,ordeal) -ordeal $(MINUTES)m $(if $(SEED),-seed $(SEED)) -ordeal-setup '$(SETUP)' \
-	  -ordeal-package '$(abspath $(PACKAGE))' -ordeal-replay '$(abspath $(REPLAY))'
+	  -ordeal-rounds $(ROUNDS) -ordeal-package '$(abspath $(PACKAGE))' -ordeal-replay '$(abspath $(REPLAY))'
 
 # Debian's kernel for the COLO guest. It is unpacked, because installing it would change how
 # this machine boots.

@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -45,15 +46,12 @@ type ordeal struct {
 // TestOrdeal is the chaos test. Each seed draws a cluster, a workload, an operator's tasks and the
 // faults that overlap them.
 func TestOrdeal(t *testing.T) {
-	deb := findOrdealPackage(t)
 	if *ordealReplay != "" {
-		playWholeScript(t, readOrdealScript(t, *ordealReplay), deb)
+		playWholeScript(t, readOrdealScript(t, *ordealReplay), findOrdealPackage(t))
 		return
 	}
-	seed, begin := *ordealSeed, time.Now()
-	if seed == 0 {
-		seed = rand.Uint64N(1e9)
-	}
+	seed, _ := drawOrdealScript(t, cmp.Or(*ordealSeed, rand.Uint64N(1e9)))
+	deb, begin := findOrdealPackage(t), time.Now()
 	hasTime := func() bool { return time.Since(begin) < *ordealFor }
 	for first := true; first || hasTime(); first, seed = false, seed+1 {
 		var script chaos.Script
@@ -70,6 +68,7 @@ func findOrdealPackage(t *testing.T) string {
 	if *ordealPackage != "" {
 		return *ordealPackage
 	}
+	t.Log("building the package")
 	return runOnHost(t, "../../packaging/deb/build", build(t), "v99.0", t.TempDir())
 }
 
@@ -105,7 +104,7 @@ func drawOrdealScript(t *testing.T, from uint64) (uint64, chaos.Script) {
 			return seed, script
 		}
 	}
-	t.Fatalf("no setup matches %q", *ordealSetup)
+	t.Fatalf("no setup matches %q; docs/testing.md lists the clusters and workloads", *ordealSetup)
 	return 0, chaos.Script{}
 }
 

@@ -24,7 +24,7 @@ func pick[T any](g generator, list ...T) T { return list[g.IntN(len(list))] }
 
 // Draw returns the script of a seed. More rounds extend the same script.
 func Draw(seed uint64, rounds int) (Script, error) {
-	catalog, err := Parse(tasksText)
+	catalog, err := parseTasks()
 	if err != nil {
 		return Script{}, fmt.Errorf("tasks.txt: %w", err)
 	}

@@ -59,7 +59,11 @@ func TestSeedsReachEverything(t *testing.T) {
 	for _, f := range listFaults() {
 		wanted = append(wanted, "!"+f.Name)
 	}
-	for _, task := range parse(t, tasksText).Rounds {
+	catalog, err := parseTasks()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, task := range catalog.Rounds {
 		for _, step := range task.Steps {
 			wanted = append(wanted, step.Command)
 		}
@@ -96,5 +100,22 @@ func TestRolesFollowThePlacement(t *testing.T) {
 	step := b.Apply(s.Rounds[0].Steps[0])
 	if step.String() != "peer empty=d: echo c a b pg $1 $(id) $$" || !slices.Equal(b.ListNodes(step), []string{"a"}) {
 		t.Errorf("got %q on %v", step, b.ListNodes(step))
+	}
+}
+
+func TestEditedScripts(t *testing.T) {
+	for text, want := range map[string]string{
+		"round a node=active,dc\n":         "line 1: node=active,dc: keep only one role",
+		"round a node=actve\n":             `line 1: unknown role "actve"; use one of: active`,
+		"round a availble\n":               `line 1: unknown tag "availble"`,
+		"round a\nnode: true\nor: false\n": `line 3: "or" is valid only in tasks.txt`,
+	} {
+		if _, err := Parse(text); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: %v", text, err)
+		}
+	}
+	const plain = "setup pair/shared\n\nround a\nnode: !power-cut\n"
+	if s, err := Parse("\ufeff" + strings.ReplaceAll(plain, "\n", " \r\n")); err != nil || s.String() != plain {
+		t.Errorf("as saved on Windows: %q, %v", s, err)
 	}
 }

@@ -1,6 +1,7 @@
 package chaos
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -37,9 +38,7 @@ const (
 	CheckStatus  = "!check-status"  // the status must match the nodes
 )
 
-func (s Step) isDirective() bool {
-	return slices.Contains([]string{Settle, Remedies, AwaitService, CheckStatus}, s.Command)
-}
+func listDirectives() []string { return []string{Settle, Remedies, AwaitService, CheckStatus} }
 
 // IsCommand reports whether the step is a shell command.
 func (s Step) IsCommand() bool { return !strings.HasPrefix(s.Command, "!") }
@@ -103,14 +102,52 @@ func (s Script) String() string {
 }
 
 // Parse reads what Script.String writes.
-func Parse(text string) (Script, error) {
+func Parse(text string) (Script, error) { return parseLines(text, rejectChoices) }
+
+// parseTasks reads tasks.txt, whose rounds leave choices to the seed.
+func parseTasks() (Script, error) { return parseLines(tasksText, func(Round) error { return nil }) }
+
+func parseLines(text string, check func(Round) error) (Script, error) {
 	var s Script
-	for i, line := range strings.Split(text, "\n") {
-		if err := s.parseLine(line); err != nil {
+	for i, line := range strings.Split(strings.TrimPrefix(text, "\ufeff"), "\n") {
+		err := s.parseLine(strings.TrimRight(line, " \t\r"))
+		if err == nil && len(s.Rounds) > 0 {
+			err = check(s.Rounds[len(s.Rounds)-1])
+		}
+		if err != nil {
 			return s, fmt.Errorf("line %d: %w", i+1, err)
 		}
 	}
 	return s, nil
+}
+
+// rejectChoices keeps a replay from passing with steps that run on no node.
+func rejectChoices(r Round) error {
+	switch {
+	case len(r.Tags.List("node")) > 1:
+		return fmt.Errorf("node=%s: keep only one role", r.Tags.Get("node"))
+	case slices.ContainsFunc(r.Steps, func(s Step) bool { return s.On == "or" }):
+		return errors.New(`"or" is valid only in tasks.txt: keep only one form of the step`)
+	}
+	return nil
+}
+
+func checkChoice(kind, name string, valid ...string) error {
+	if slices.Contains(valid, name) {
+		return nil
+	}
+	return fmt.Errorf("unknown %s %q; use one of: %s", kind, name, strings.Join(valid, " "))
+}
+
+func checkRoundTags(tags Tags) (err error) {
+	valid := []string{"node", "needs", "available", "reverts", "unmanages", "slip"}
+	for _, tag := range tags {
+		err = cmp.Or(err, checkChoice("tag", tagName(tag), valid...))
+	}
+	for _, role := range tags.List("node") {
+		err = cmp.Or(err, checkChoice("role", role, listRoles()...))
+	}
+	return err
 }
 
 func (s *Script) parseLine(line string) error {
@@ -122,7 +159,7 @@ func (s *Script) parseLine(line string) error {
 		return s.parseSetup(words[1])
 	case words[0] == "round" && len(words) > 1:
 		s.Rounds = append(s.Rounds, Round{Task: words[1], Tags: words[2:]})
-		return nil
+		return checkRoundTags(words[2:])
 	case len(s.Rounds) == 0:
 		return errors.New(`expected "setup CLUSTER/WORKLOAD" or "round NAME"`)
 	}
@@ -144,7 +181,7 @@ func (s *Script) parseSetup(name string) error {
 			}
 		}
 	}
-	return fmt.Errorf("unknown setup %q", name)
+	return fmt.Errorf("unknown setup %q; docs/testing.md lists the clusters and workloads", name)
 }
 
 func parseStep(line string) (Step, error) {
@@ -154,23 +191,29 @@ func parseStep(line string) (Step, error) {
 		return Step{}, errors.New(`expected "ROLE [TAG...]: COMMAND"`)
 	}
 	s := Step{On: words[0], Tags: words[1:], Command: command}
-	if !slices.Contains(append(listRoles(), "node", "peer", "all", "members", "or"), s.On) {
-		return s, fmt.Errorf("unknown role %q", s.On)
+	err := checkChoice("role", s.On, append(listRoles(), "node", "peer", "all", "members", "or")...)
+	if _, isFault := s.FindFault(); !isFault && !s.IsCommand() {
+		valid := listDirectives()
+		for _, f := range listFaults() {
+			valid = append(valid, "!"+f.Name)
+		}
+		err = cmp.Or(err, checkChoice("fault or directive", command, valid...))
 	}
-	if _, isFault := s.FindFault(); !isFault && !s.IsCommand() && !s.isDirective() {
-		return s, fmt.Errorf("unknown fault or directive %q", command)
-	}
-	for _, tag := range s.Tags {
-		switch name := tagName(tag); name {
-		case "after", "for", "limit", "interrupt":
-			if s.Tags.Duration(name) <= 0 {
-				return s, fmt.Errorf("%s: expected a positive duration", tag)
-			}
-		case "needs", "finally", "fences", "starts", "overrides", "remedy", "may-fail",
-			"touches", "runs", "stopped", "empty", "serves", "stores":
-		default:
-			return s, fmt.Errorf("unknown tag %q", tag)
+	return s, cmp.Or(err, checkStepTags(s.Tags))
+}
+
+func checkStepTags(tags Tags) error {
+	durations := []string{"after", "for", "limit", "interrupt"}
+	valid := append([]string{"needs", "finally", "fences", "starts", "overrides", "remedy", "may-fail",
+		"touches", "runs", "stopped", "empty", "serves", "stores"}, durations...)
+	for _, tag := range tags {
+		name := tagName(tag)
+		if slices.Contains(durations, name) && tags.Duration(name) <= 0 {
+			return fmt.Errorf("%s: expected a positive duration", tag)
+		}
+		if err := checkChoice("tag", name, valid...); err != nil {
+			return err
 		}
 	}
-	return s, nil
+	return nil
 }
