@@ -16,7 +16,7 @@ import (
 
 // dispatch turns an action into an order, a fencing request or an update.
 func (c *Control) dispatch(d transit.Dispatch) {
-	a := d.Action
+	a := isolateProbe(c.root, d.Action, c.now.Wall.Unix())
 	key := Key{a.ID, c.number, target(a), c.cfg.UUID}
 	c.ledger.noteSent(a, key)
 	switch {

@@ -22,7 +22,7 @@ const forecastTime = 5 * time.Second
 
 // Foresee plans for a CIB that a view with quorum is likely to have soon.
 func Foresee(root *cib.Elem, now time.Time) Forecast {
-	in := sched.Input{CIB: sched.Unreached(root), Now: now}
+	in := sched.Input{CIB: sched.Unreached(BanFormerPrimaries(root)), Now: now}
 	return Forecast{in, withReconnections(in, sched.Schedule(in))}
 }
 

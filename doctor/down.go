@@ -11,6 +11,7 @@ import (
 	"mainstay/cib/option"
 	"mainstay/cib/resolve"
 	"mainstay/graph"
+	"mainstay/internal/pure/forecast"
 	"mainstay/internal/pure/ownership"
 	"mainstay/sched"
 	"mainstay/status"
@@ -37,7 +38,7 @@ func (d *diagnosis) checkDown() {
 		}
 		if plan == nil {
 			in := d.in
-			in.Options.Reasons = true
+			in.CIB, in.Options.Reasons = forecast.Prepare(d.state.CIB), true
 			plan = sched.Schedule(in)
 			notes, busy, standby = sched.WhyNot(plan), d.isBusy(plan), d.standingBy()
 		}

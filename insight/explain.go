@@ -8,6 +8,7 @@ import (
 	"mainstay/agent"
 	"mainstay/cib"
 	"mainstay/galera"
+	"mainstay/internal/pure/forecast"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/sched/whatif"
@@ -41,7 +42,7 @@ type Live struct {
 func Explain(in sched.Input, name, node string, live Live) (ops.Explanation, error) {
 	in.Options.Scores, in.Options.Reasons = true, true
 	asked := in.CIB
-	in.CIB = sched.Unreached(asked)
+	in.CIB = forecast.Prepare(asked)
 	x := &explainer{in: in, node: node, live: live, r: sched.Schedule(in)}
 	about, err := x.subject(name)
 	if err != nil && in.CIB != asked { // it may be a guest that nothing is planned for

@@ -7,6 +7,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/errand"
+	"mainstay/internal/pure/forecast"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/sched/whatif"
@@ -25,7 +26,7 @@ type Sight struct {
 func See(p *sched.Planner, in sched.Input, node *ops.State) Sight {
 	out := Sight{CIB: in.CIB, Cluster: p.Unpack(in), Node: node, Now: in.Now}
 	if sched.Idle(out.Cluster.Resources) {
-		in.Options.Reasons = true
+		in.CIB, in.Options.Reasons = forecast.Prepare(in.CIB), true
 		r := p.Schedule(in)
 		out.Cluster.Notes = append(out.Cluster.Notes, waits(in, r, sched.WhyNot(r))...)
 	}

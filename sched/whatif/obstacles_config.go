@@ -10,6 +10,7 @@ import (
 	"mainstay/cib/resolve"
 	"mainstay/drbd"
 	"mainstay/internal/pure/ownership"
+	"mainstay/internal/pure/primary"
 	"mainstay/sched"
 	"mainstay/sched/report"
 	"mainstay/status"
@@ -56,6 +57,8 @@ func (q *question) locations(of relation) []Obstacle {
 			o.Text = fmt.Sprintf("it is unknown which replica of %s is current since the restore [%s]", c.Get("rsc"), c.ID())
 			o.First = fmt.Sprintf(`find the newest data, and run "mainstay resource release %s --newest NODE"`, c.Get("rsc"))
 			o.Command, o.Harm = "", Outside
+		case primary.IsBan(c):
+			o.describeFormerPrimary(id, nodes[0])
 		case strings.HasPrefix(c.ID(), ownership.RestoreBanPrefix):
 			o.Text = fmt.Sprintf("a restore bans %s on %s, whose data may be outdated [%s]", what, list(nodes), c.ID())
 			o.First = fmt.Sprintf(`when it has caught up, run "mainstay resource clear %s %s"`, c.Get("rsc"), nodes[0])
@@ -83,6 +86,13 @@ func (q *question) locations(of relation) []Obstacle {
 		out = append(out, o)
 	}
 	return out
+}
+
+// describeFormerPrimary offers no command, because the ban is not in the stored configuration.
+func (o *Obstacle) describeFormerPrimary(id, node string) {
+	o.Text = fmt.Sprintf("%s on %s may be an outdated former primary, and its successor is healthy", id, node)
+	o.First = "wait until it replicates from the current primary, or rebuild it"
+	o.Command, o.Harm, o.Source = "", Outside, ""
 }
 
 // forbidden lists the nodes that a constraint takes from a resource, the rule that does, and

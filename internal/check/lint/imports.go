@@ -28,6 +28,7 @@ func pureLayers() order {
 		{"graph", "status", "internal/pure/fenceloop"},
 		{"ops"},
 		{"reach", "internal/pure/evidence", "internal/pure/switchover"},
+		{"internal/pure/primary"},
 		{"ring", "group", "quorum", "qdevice", "replica", "sched", "transit", "lrm", "fence", "attr", "alert", "availability",
 			"sbd", "ticket", "drbd", "galera", "ovndb", "intent", "view", "blueprint", "heartbeat"},
 		{"control"},

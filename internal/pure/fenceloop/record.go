@@ -25,6 +25,7 @@ const (
 	// distinguishes it from the configured monitors.
 	WatchInterval = 10007
 	// HeldParameter marks the operations of a held resource, whose agent must not change attributes.
+	// It also marks a probe that may find a second primary.
 	HeldParameter = "CRM_meta_fence_loop"
 
 	attribute = "fence-loop"

@@ -63,6 +63,11 @@ type Agent struct {
 	Promotable Kind
 	// PermanentScores is set if promotion scores outlast a stop, and so may not return at a start.
 	PermanentScores bool
+	// PrimaryScore is the permanent score that only a primary gives itself. It is outdated on any other instance.
+	PrimaryScore string
+	// ProbeClaimsRole is set if a probe that finds a primary records it as the only one, and a replica
+	// needs nothing that its probe writes.
+	ProbeClaimsRole bool
 	// Elects is set if only the primary has a promotion score. Once that is gone, all other instances
 	// compare their data, and the most advanced one gets it.
 	Elects bool

@@ -520,7 +520,7 @@ mainstay explain dbs
 ----
 dbs is running on n1 and n2, promoted on n1, not on n3: n3 is in standby
 fix: mainstay node online n3
-then db is demoted on n1; db is promoted on n3
+then db starts on n3
 dbs (clone) is active on n1 and n2; scores by node:
 * n1: 0
 * n2: 0
@@ -529,7 +529,7 @@ dbs (clone) is active on n1 and n2; scores by node:
   db (ocf:heartbeat:pgsqlms) is unpromoted on n2
   db (ocf:heartbeat:pgsqlms) is stopped
 # mainstay node online n3
-=> db:0 is demoted on n1; db:2 is promoted on n3; nothing else is affected
+=> db:2 starts on n3; nothing else is affected
 
 # 16. The address of the primary failed with migration-threshold=1, and the primary moved.
 # Source: https://github.com/ClusterLabs/PAF/issues/149

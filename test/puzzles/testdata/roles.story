@@ -227,3 +227,112 @@ fss (clone) is active on n1 and n2; scores by node:
   fs (ocf:heartbeat:Filesystem) is started on n1
   fs (ocf:heartbeat:Filesystem) is started on n2
   fs (ocf:heartbeat:Filesystem) is stopped
+
+# A former primary returns in a failed state, with the highest score.
+cluster
+property stonith-enabled=false
+primitive db ocf:pacemaker:Stateful op monitor interval=10s role=Promoted op monitor interval=11s role=Unpromoted
+clone dbs db meta promotable=true
+----
+
+after
+attribute n2 master-db 10
+settle
+attribute n1 master-db 20
+inject -i db_monitor_11000@n1=9
+----
+
+ask
+mainstay explain dbs
+----
+dbs is running on n1, n2 and n3, promoted on n1 and n2; the instance on n1 has failed and is about to be recovered; on n1 its monitor operation failed at 03:12:00: promoted (failed) (exit code 9)
+next: Recover db:0 ( Promoted -> Unpromoted n1 )
+dbs (clone) is active on n1, n2 and n3; scores by node:
+* n1: 0
+* n2: 0
+* n3: 0
+  db (ocf:pacemaker:Stateful) is promoted on n1, failed
+  db (ocf:pacemaker:Stateful) is promoted on n2
+  db (ocf:pacemaker:Stateful) is unpromoted on n3
+
+# Likewise in a bundle.
+cluster
+property stonith-enabled=false
+primitive db ocf:pacemaker:Stateful op monitor interval=10s role=Promoted op monitor interval=11s role=Unpromoted
+bundle dbs docker image=db replicas=2 promoted-max=1 network control-port=3121 primitive db
+----
+
+after
+attribute dbs-1 master-db 10
+settle
+inject -u dbs-0 -u dbs-1
+attribute dbs-0 master-db 20
+inject -i db_monitor_11000@dbs-0=9
+----
+
+ask
+mainstay explain dbs
+----
+dbs is running on n1 and n2; on dbs-0 its monitor operation failed at 03:12:00: promoted (failed) (exit code 9)
+next: Recover db:0 ( Promoted -> Unpromoted dbs-0 )
+dbs (bundle) is active on n1 and n2; scores by node:
+* n1: 0
+* n2: 0
+  n3: 0
+  dbs-0 (replica)
+    n1: 10000
+        +10000  colocation with dbs-docker-0
+    n2: 0
+    n3: 0
+    db (ocf:pacemaker:Stateful) is promoted on dbs-0, failed
+    dbs-docker-0 (ocf:heartbeat:docker) is started on n1
+    * n1: 0
+      n2: 0
+      n3: 0
+    dbs-0 (ocf:pacemaker:remote) is started on n1
+    * n1: 10000
+          +10000  colocation with dbs-docker-0
+      n2: 0
+      n3: 0
+  dbs-1 (replica)
+    n2: 10000
+        +10000  colocation with dbs-docker-1
+    n1: 0
+    n3: 0
+    db (ocf:pacemaker:Stateful) is promoted on dbs-1
+    dbs-docker-1 (ocf:heartbeat:docker) is started on n2
+    * n2: 0
+      n3: 0
+      n1: -INFINITY
+    dbs-1 (ocf:pacemaker:remote) is started on n2
+    * n2: 10000
+          +10000  colocation with dbs-docker-1
+      n1: 0
+      n3: 0
+
+# A former primary runs as a standby, and PAF has not corrected its score yet.
+cluster
+property stonith-enabled=false
+node 1: n1
+node 2: n2 attributes master-db=1000
+node 3: n3
+primitive db ocf:heartbeat:pgsqlms op monitor interval=10s role=Promoted op monitor interval=11s role=Unpromoted
+clone dbs db meta promotable=true
+----
+
+after
+run mainstay crm node attribute n1 set master-db 1001
+----
+
+ask
+mainstay explain dbs
+----
+dbs is running on n1, n2 and n3, promoted on n2, although its agent prefers n1: db on n1 may be an outdated former primary, and its successor is healthy
+fix: wait until it replicates from the current primary, or rebuild it
+dbs (clone) is active on n1, n2 and n3; scores by node:
+* n1: 0
+* n2: 0
+* n3: 0
+  db (ocf:heartbeat:pgsqlms) is unpromoted on n1
+  db (ocf:heartbeat:pgsqlms) is promoted on n2
+  db (ocf:heartbeat:pgsqlms) is unpromoted on n3
