@@ -83,6 +83,9 @@ func (r *Replica) ownMembers(root *cib.Elem) *cib.Elem {
 func (r *Replica) withMembers(conf *cib.Elem) *cib.Elem {
 	return change(conf, "nodes", "", func(nodes *cib.Elem) *cib.Elem {
 		for _, m := range r.view.Members {
+			if r.heads[m] == nil { // expectProofs tries an update out before the members are in sync
+				continue
+			}
 			name := r.heads[m].Name
 			nodes = change(nodes, "node", m.String(), func(n *cib.Elem) *cib.Elem { return set(n, "uname", name) })
 		}

@@ -144,3 +144,17 @@ func TestInheritedAttributesYieldToLaterQuorum(t *testing.T) {
 		}
 	}
 }
+
+func TestProofIsSubmittedBeforeAllHeadsArrive(t *testing.T) {
+	w := newWorld(t, 2)
+	w.view(true, 1, 2)
+	next := w.nodes[1].view
+	next.Ring.Seq++
+	w.nodes[1].view, w.nodes[2].view = next, next
+	w.step(1, Install{View: next, Quorate: true})
+	w.step(1, Submit{Update: Update{Seq: 1, Edits: setting("proof", "1"), Storage: OneDisk}})
+	w.step(2, Install{View: next, Quorate: true})
+	if w.settle(); w.property(2, "proof") != "1" {
+		t.Errorf("responses: %+v", w.nodes[1].answers)
+	}
+}
