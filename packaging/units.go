@@ -32,6 +32,7 @@ func Remote(program string) string { return strings.ReplaceAll(remote, Program+"
 var former = []string{
 	"6e47bf9358069d9f09f8df3cc7e4548ee41209c549e1a4312dba72ef8c9bad77",
 	"df0ec26b98e3767f2538a58a41879158e036492880320159f2ce1e242c0f92b2", // 0.1.0
+	"a1bddbaf5d7c30d85f406d73c9b24f8fb65fc854b6536eb1abb1f26f44ad50f1", // 0.1.0, on a remote node
 }
 
 var command = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`(?m)^ExecStart=.*$`) })

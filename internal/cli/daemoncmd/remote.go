@@ -12,6 +12,7 @@ import (
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
 	"mainstay/internal/host/logging"
+	"mainstay/internal/host/systemd"
 	"mainstay/internal/node"
 	"mainstay/internal/node/daemon"
 	"mainstay/internal/node/process"
@@ -51,6 +52,7 @@ func (a *app) remoteCommand() *cobra.Command {
 			if check {
 				return a.checkRemote(cfg)
 			}
+			go systemd.RemoteUnit.Upgrade(ctx, log)
 			if err := daemon.RunRemote(ctx, cfg); err != nil {
 				return process.FailStart(ctx, log, began, err)
 			}

@@ -88,7 +88,7 @@ func (a *app) runCommand() *cobra.Command {
 			defer release()
 			go process.NotifyReady(ctx, log, cfg.Socket)
 			defer context.AfterFunc(ctx, func() { systemd.Notify(log, sdnotify.SdNotifyStopping) })()
-			go systemd.UpgradeNodeUnit(ctx, log)
+			go systemd.NodeUnit.Upgrade(ctx, log)
 			go a.enrol(ctx, cfg, enrolPort)
 			cfg.TicketWarning = startTicketSite(ctx, cfg, tickets).StallWarning
 			if err := daemon.Run(ctx, cfg); err != nil {

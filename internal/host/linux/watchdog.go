@@ -119,7 +119,7 @@ func (w *watchdog) arm(timeout, pretimeout time.Duration, relied bool) (time.Dur
 		w.log.Warn("watchdog does not support a pretimeout", "device", w.path)
 	}
 	w.timeout = time.Duration(got) * time.Second
-	w.expiry.recordArming(watchdogExpiry{w.path, w.timeout, pretimeout, began + w.timeout})
+	w.expiry.store(watchdogExpiry{Device: w.path, Timeout: w.timeout, Pretimeout: pretimeout, At: began + w.timeout})
 	w.log.Info("watchdog armed", "event", "watchdog", "device", w.path, "timeout_ms", w.timeout.Milliseconds(), "pretimeout_s", pre)
 	return w.timeout, nil
 }

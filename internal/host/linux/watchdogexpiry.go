@@ -16,6 +16,7 @@ type watchdogExpiry struct {
 	Device              string
 	Timeout, Pretimeout time.Duration
 	At                  time.Duration // CLOCK_BOOTTIME
+	Restored            bool          // RestoreWatchdogExpiry has seen this record
 }
 
 // expiryFile holds a watchdogExpiry. It may be missing or too early, but never too late.
@@ -36,7 +37,7 @@ func (f *expiryFile) read() (e watchdogExpiry) {
 	return e
 }
 
-func (f *expiryFile) recordArming(e watchdogExpiry) {
+func (f *expiryFile) store(e watchdogExpiry) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.current = e
@@ -66,19 +67,28 @@ func RestoreWatchdogExpiry(mark string) error {
 	return newWatchdog("", mark, boottime, slog.Default()).restoreExpiry()
 }
 
-func (w *watchdog) restoreExpiry() (err error) {
+func (w *watchdog) restoreExpiry() error {
 	e := w.expiry.read()
 	left := e.At - w.now()
 	isOutdated := left < -e.Timeout // the machine still runs, so a release that keeps no record has fed it since
-	if !w.state().Abandoned || isOutdated || e.Timeout-left <= time.Second {
+	if !w.state().Abandoned || isOutdated || e.Restored {
 		return nil
 	}
-	if w.timer, err = w.open(e.Device); err != nil {
+	// This also runs after each daemon that fails to start, and every use of the device feeds it.
+	e.Restored = true
+	if w.expiry.store(e); e.Timeout-left <= time.Second {
+		return nil
+	}
+	device, err := w.open(e.Device)
+	if err != nil {
 		return err
 	}
-	timeout := min(max(left, shortest*time.Second), e.Timeout)
-	_, _, err = w.set(int(timeout/time.Second), int(e.Pretimeout/time.Second), false)
-	if err = errors.Join(err, w.timer.leave()); err != nil {
+	for seconds := max(int(left/time.Second), shortest); seconds < int(e.Timeout/time.Second); seconds++ {
+		if _, _, err = device.configure(seconds, int(e.Pretimeout/time.Second)); err == nil {
+			break
+		}
+	}
+	if err = errors.Join(err, device.leave()); err != nil {
 		return fmt.Errorf("watchdog %s: %w", e.Device, err)
 	}
 	return nil

@@ -2,6 +2,7 @@ package linux
 
 import (
 	"path/filepath"
+	"syscall"
 	"testing"
 	"time"
 )
@@ -55,5 +56,33 @@ func TestWatchdogExpiryIsRestored(t *testing.T) {
 		if err != nil || device.timeout != c.want || device.left != (c.want > 0) || device.disarmed {
 			t.Errorf("%s: %+v, %v", name, device, err)
 		}
+	}
+}
+
+// systemd runs the command after every failed start too, and each use of the device feeds it.
+func TestWatchdogExpiryIsRestoredOnce(t *testing.T) {
+	w, device := abandonWatchdog(t, true, 6*time.Second)
+	for i := range 3 {
+		device.left = false
+		if err := w.restoreExpiry(); err != nil || device.left != (i == 0) {
+			t.Errorf("call %d: opened %v, %v", i+1, device.left, err)
+		}
+	}
+}
+
+type timerWithMinimum struct{ *fakeTimer }
+
+func (d timerWithMinimum) configure(timeout, pretimeout int) (int, int, error) {
+	if timeout < 3 {
+		return 0, 0, syscall.EINVAL
+	}
+	return d.fakeTimer.configure(timeout, pretimeout)
+}
+
+func TestWatchdogExpiryBelowDeviceMinimum(t *testing.T) {
+	w, device := abandonWatchdog(t, true, 10*time.Second)
+	w.open = func(string) (timer, error) { return timerWithMinimum{device}, nil }
+	if err := w.restoreExpiry(); err != nil || device.timeout != 3 {
+		t.Errorf("timeout %d, %v", device.timeout, err)
 	}
 }

@@ -14,20 +14,20 @@ import (
 	"mainstay/packaging"
 )
 
-// UpgradeNodeUnit replaces the unit under which this daemon runs, if an earlier release wrote
-// it.
-func UpgradeNodeUnit(ctx context.Context, log *slog.Logger) {
+// Upgrade replaces the unit under which this daemon runs, if an earlier release wrote it.
+func (u Unit) Upgrade(ctx context.Context, log *slog.Logger) {
 	program, err := os.Executable()
-	if err != nil || !IsSupervisor() || !hostfs.Exists(NodeUnit.File()) || NodeUnit.packaged() {
+	if err != nil || !IsSupervisor() || !hostfs.Exists(u.File()) || u.packaged() {
 		return
 	}
-	wrote, err := NodeUnit.Install(program)
+	wrote, err := u.Install(program)
 	if err == nil && wrote {
 		err = exec.CommandContext(ctx, "systemctl", "daemon-reload").Run()
-		log.Info("replaced the systemd unit of an earlier release", "file", NodeUnit.File())
+		log.Info("replaced the systemd unit of an earlier release", "file", u.File())
 	}
 	if err != nil {
-		log.Warn("cannot replace the systemd unit of an earlier release; this node may be fenced when it shuts down", "file", NodeUnit.File(), "error", err)
+		log.Warn("cannot replace the systemd unit of an earlier release; this node may be fenced when it shuts down",
+			"file", u.File(), "error", err)
 	}
 }
 
