@@ -23,6 +23,8 @@ func enforceArguments(c *cobra.Command) {
 		err := check(c, args)
 		if err == nil {
 			err = checkFlags(c, args)
+		} else {
+			err = explainArguments(c, args, err)
 		}
 		var known *face.Failure
 		if err == nil || errors.As(err, &known) {
@@ -38,6 +40,17 @@ func enforceArguments(c *cobra.Command) {
 	for _, sub := range c.Commands() {
 		enforceArguments(sub)
 	}
+}
+
+// explainArguments replaces cobra's count of arguments with the form that the command takes.
+func explainArguments(c *cobra.Command, args []string, err error) error {
+	if unknown := checkSubcommand(c, args); unknown != nil {
+		return unknown
+	}
+	if !strings.Contains(err.Error(), "arg(s)") {
+		return err
+	}
+	return fmt.Errorf("wrong number of arguments; usage: %s %s", c.Parent().CommandPath(), c.Use)
 }
 
 // singleValue is a flag that names one object. A second name would silently replace the first.
@@ -61,8 +74,12 @@ type flagRule struct{ command, flag, needs, excludes string }
 
 var flagRules = []flagRule{
 	{command: "configure rollback", flag: "--dry-run", excludes: "--wait --timeout"},
+	{command: "cluster tolerance", flag: "--output", excludes: "DURATION"},
+	{command: "configure lost", flag: "--output", excludes: "--merge --drop"},
+	{command: "configure owners", flag: "--output", excludes: "--agent --administrator"},
+	{command: "rehearse", flag: "--output", excludes: "--json"},
 	{command: "history", flag: "--at", excludes: "TRANSITION"},
-	{command: "history", flag: "--input", needs: "TRANSITION", excludes: "--actions"},
+	{command: "history", flag: "--input", needs: "TRANSITION", excludes: "--actions --output"},
 	{command: "history", flag: "--actions", needs: "TRANSITION"},
 	{command: "init", flag: "--no-start", excludes: "--foreground --wait --timeout"},
 	{command: "init", flag: "--foreground", excludes: "--wait --timeout"},

@@ -35,7 +35,8 @@ func executeCheckingHelp(ctx context.Context, root *cobra.Command) error {
 // checkSubcommand fails if one of the words after c can only be a subcommand, and is not one.
 func checkSubcommand(c *cobra.Command, words []string) error {
 	c, rest, err := c.Find(words)
-	if err == nil && len(rest) > 0 && c.HasSubCommands() && c.Use == c.Name() {
+	if err == nil && len(rest) > 0 && c.HasSubCommands() &&
+		(c.Use == c.Name() || command.LookUpGuess(c, rest[0]) != "") {
 		return command.Unknown(c, rest[0])
 	}
 	return err

@@ -63,9 +63,7 @@ func newRoot(s *session.Session) *cobra.Command {
 	c.SetOut(s.Stdout)
 	c.SetErr(s.Stderr)
 	c.SetVersionTemplate(face.Program + " {{.Version}}\n")
-	c.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
-		return face.Failf(face.Usage, "%v\n  remedy: see \"%s --help\"", err, c.CommandPath())
-	})
+	c.SetFlagErrorFunc(explainFlagError)
 	c.AddGroup(groups...)
 	c.PersistentFlags().StringVar(&s.Socket, "socket", s.Socket, "path of the node daemon's API socket (default $MAINSTAY_SOCKET or /run/mainstay/api.sock)")
 	c.PersistentFlags().Bool("force", false, "apply the change even without quorum; if another partition had quorum meanwhile, its configuration replaces the change when the partitions merge")
@@ -82,6 +80,7 @@ func newRoot(s *session.Session) *cobra.Command {
 	c.SetCompletionCommandGroupID(command.GroupSetup)
 	addWaitFlags(s, c)
 	addYesFlags(c)
+	harmonizeFlags(c)
 	enforceArguments(c)
 	return c
 }
@@ -110,7 +109,7 @@ func commands(s *session.Session) []*cobra.Command {
 		openstackcmd.Commands(s),
 		storagecmd.Commands(s),
 		labcmd.Commands(s),
-		[]*cobra.Command{installToolsCommand(), installAgentsCommand(s.Env), manual.Command(), versionCommand(s.Env)},
+		[]*cobra.Command{installToolsCommand(), installAgentsCommand(s.Env), manual.Command(), versionCommand(s)},
 	)
 	if s.Node != nil {
 		return slices.DeleteFunc(all, func(c *cobra.Command) bool { return !slices.Contains(confined, c.Name()) })
@@ -118,9 +117,16 @@ func commands(s *session.Session) []*cobra.Command {
 	return all
 }
 
-func versionCommand(env *face.Env) *cobra.Command {
-	return &cobra.Command{
+func versionCommand(s *session.Session) *cobra.Command {
+	b := &command.Base{Session: s}
+	return b.JSONFlag(&cobra.Command{
 		Use: "version", Short: "Print the version", GroupID: command.GroupInspect, Args: cobra.NoArgs,
-		Run: func(*cobra.Command, []string) { env.Printf("%s %s\n", face.Program, env.Version) },
-	}
+		RunE: func(*cobra.Command, []string) error {
+			if b.JSON {
+				return b.PrintJSON(command.Object{"version": s.Version})
+			}
+			s.Printf("%s %s\n", face.Program, s.Version)
+			return nil
+		},
+	})
 }

@@ -6,7 +6,6 @@ package plan
 
 import (
 	"context"
-	"fmt"
 	"sync"
 	"time"
 
@@ -131,7 +130,8 @@ func (c *replica) effect(asked ops.Request) (*cib.Elem, error) {
 		}
 		return c.root, nil
 	}
-	return nil, &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("cannot predict the effect of this command (%T)", asked), Remedy: "run it in a shell on a node"}
+	return nil, &ops.Problem{Kind: ops.Invalid, Msg: "cannot predict the effect of this command",
+		Remedy: "run it directly, in a shell on a node"}
 }
 
 // attribute sets a transient attribute.

@@ -264,6 +264,9 @@ func (m Maker) call(ctx context.Context, c *replica, args []string, input string
 	return stdout.String(), stderr.String(), code, nil
 }
 
+// CanPlan reports whether a command line, which begins with the program, can be planned.
+func CanPlan(words []string) bool { return plannable(words) == nil }
+
 // plannable refuses what does more than to talk to the node.
 func plannable(words []string) error {
 	areas, known := commands[words[0]]

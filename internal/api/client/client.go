@@ -14,6 +14,7 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"unicode"
 
 	"mainstay/cib"
 	"mainstay/internal/api/apiserver"
@@ -264,7 +265,7 @@ func (c *Client) do(ctx context.Context, method, path string, in any) (io.ReadCl
 		req.Header.Set(apiserver.ActAs, c.as)
 	}
 	if c.said != "" && method != http.MethodGet {
-		req.Header.Set(apiserver.Did, strings.ToValidUTF8(strings.ReplaceAll(c.said, "\n", " "), "?"))
+		req.Header.Set(apiserver.Did, strings.Map(blankControl, strings.ToValidUTF8(c.said, "?")))
 	}
 	resp, err := c.http.Do(req)
 	if err != nil {
@@ -286,6 +287,14 @@ func (c *Client) do(ctx context.Context, method, path string, in any) (io.ReadCl
 		return nil, fmt.Errorf("%s %s: the node returned %s", method, path, resp.Status)
 	}
 	return nil, p
+}
+
+// blankControl replaces the characters that a header cannot carry.
+func blankControl(r rune) rune {
+	if unicode.IsControl(r) {
+		return ' '
+	}
+	return r
 }
 
 // unreachable names the socket when nobody listens there.

@@ -18,7 +18,7 @@ import (
 // configCommand is "mainstay config …": the node's own file.
 func (a *app) configCommand() *cobra.Command {
 	return command.Family(command.GroupSetup, "config", "Check the local configuration file (corosync.conf syntax)",
-		&cobra.Command{
+		a.JSONFlag(&cobra.Command{
 			Use: "check [FILE]", Short: "Validate the file and show the effective settings", Args: cobra.MaximumNArgs(1),
 			Example: "  mainstay config check\n  mainstay config check /etc/corosync/corosync.conf",
 			RunE: func(c *cobra.Command, args []string) error {
@@ -28,7 +28,7 @@ func (a *app) configCommand() *cobra.Command {
 				}
 				return a.checkConfig(c.Context(), name)
 			},
-		})
+		}))
 }
 
 func (a *app) checkConfig(ctx context.Context, name string) error {
@@ -45,6 +45,9 @@ func (a *app) checkConfig(ctx context.Context, name string) error {
 		}
 		problems = append(problems, a.checkLinks(ctx, name, c, installed)...)
 	}
+	if a.JSON {
+		return a.printCheckAsJSON(name, problems, settings)
+	}
 	bad := false
 	for _, p := range problems {
 		a.Printf("%s\n", p)
@@ -55,6 +58,19 @@ func (a *app) checkConfig(ctx context.Context, name string) error {
 	}
 	a.Printf("%s: cluster %q, %s, %s\n\n%s", name, c.Totem.ClusterName, words.Plural(len(c.Nodes), "node"), words.Plural(len(c.LinkNumbers()), "link"), conf.Table(settings))
 	return nil
+}
+
+func (a *app) printCheckAsJSON(file string, problems []conf.Problem, settings []conf.Setting) error {
+	var list []command.Object
+	for _, s := range settings {
+		list = append(list, command.Object{"key": s.Key, "value": s.Value, "source": s.Source, "description": s.What})
+	}
+	result := command.ConvertProblems(problems)
+	result["file"], result["settings"] = file, list
+	if err := a.PrintJSON(result); err != nil || !conf.Failed(problems) {
+		return err
+	}
+	return face.Failf(face.BadConfig, "%s is invalid", file)
 }
 
 // checkLinks returns only warnings, because the file may be meant for a later state of the hosts.

@@ -8,12 +8,13 @@ import (
 
 	"mainstay/conf"
 	"mainstay/engine"
+	"mainstay/internal/cli/command"
 	"mainstay/internal/workflow/provision"
 )
 
 // toleranceCommand is "mainstay cluster tolerance".
 func (a *app) toleranceCommand() *cobra.Command {
-	return &cobra.Command{
+	return a.JSONFlag(&cobra.Command{
 		Use: "tolerance [DURATION|default]", Short: "Show or set how long a node or the network may stall before a node is fenced",
 		Long: "A stall shorter than the stall tolerance does not cause any fencing, stop or\n" +
 			"demotion. A node that hangs is fenced after that time; a node that a trusted\n" +
@@ -28,13 +29,16 @@ func (a *app) toleranceCommand() *cobra.Command {
 			}
 			return a.setTolerance(c.Context(), args[0])
 		},
-	}
+	})
 }
 
 func (a *app) showTolerance(ctx context.Context) error {
 	s, err := a.Client().Node(ctx)
 	if err != nil {
 		return err
+	}
+	if a.JSON {
+		return a.PrintJSON(command.Object{"seconds": s.StallTolerance.Seconds(), "reason": s.SilenceWhy})
 	}
 	a.Printf("stall tolerance: %v\n", s.StallTolerance)
 	if s.SilenceWhy != "" {

@@ -5,12 +5,14 @@ package command
 import (
 	"github.com/spf13/cobra"
 
-	"mainstay/internal/face"
 	"mainstay/internal/face/session"
 )
 
 // Base is embedded by each command family. It adds the helpers that need cobra to a session.
-type Base struct{ *session.Session }
+type Base struct {
+	*session.Session
+	JSON bool // see JSONFlag
+}
 
 // The groups under which "mainstay --help" lists the top-level commands.
 const (
@@ -19,16 +21,6 @@ const (
 	GroupSetup   = "setup"
 	GroupTest    = "test"
 )
-
-// Unknown returns the error for an unknown subcommand of c, with a suggestion if one is close.
-func Unknown(c *cobra.Command, name string) error {
-	c.SuggestionsMinimumDistance = 2
-	msg := "unknown command \"" + c.CommandPath() + " " + name + "\""
-	if near := c.SuggestionsFor(name); len(near) > 0 {
-		msg += "; did you mean \"" + c.CommandPath() + " " + near[0] + "\"?"
-	}
-	return face.Failf(face.Usage, "%s\n  remedy: see \"%s --help\"", msg, c.CommandPath())
-}
 
 // Family returns a command that only holds subcommands.
 func Family(group, use, short string, subs ...*cobra.Command) *cobra.Command {

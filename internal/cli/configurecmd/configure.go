@@ -1,6 +1,7 @@
 package configurecmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,6 +21,7 @@ import (
 	"mainstay/internal/pure/ownership"
 	"mainstay/internal/text/redact"
 	"mainstay/internal/workflow/change"
+	"mainstay/ops"
 	"mainstay/shell/crm"
 )
 
@@ -142,15 +144,22 @@ func (a *app) configureDiff() *cobra.Command {
 			}
 			ch := change.Load(root, text, o.Replace, o.Scope())
 			ch.Validate(root, a.Catalog().AllowMissing(o.MissingAgents))
+			var secrets *redact.Redactor
 			if masked {
-				defer a.maskOutput(root, ch.After)()
+				secrets = new(redact.Redactor)
+				secrets.Learn(root)
+				secrets.Learn(ch.After)
+				defer a.maskErrors(secrets)()
 			}
 			if err := a.ReportProblems(args[0], ch, o); err != nil {
 				return err
 			}
 			lines := diffConfigurations(root, ch.After)
-			for _, l := range lines {
-				a.Printf("%s\n", l)
+			if masked && len(lines) > 0 { // as one text, because a secret may span lines
+				lines = strings.Split(secrets.Log(strings.Join(lines, "\n")), "\n")
+			}
+			if err := a.PrintLines(lines); err != nil {
+				return err
 			}
 			if exitCode && len(lines) > 0 {
 				return face.Silent(face.Error)
@@ -160,7 +169,7 @@ func (a *app) configureDiff() *cobra.Command {
 	}
 	c.Flags().BoolVar(&exitCode, "exit-code", false, "exit with 1 if there are differences")
 	c.Flags().BoolVar(&masked, "redact", false, "mask passwords and other secrets in the output")
-	return a.loadFlags(c, &o)
+	return a.JSONFlag(a.loadFlags(c, &o))
 }
 
 // diffConfigurations leaves out the records that do not change, and sets without any effect.
@@ -176,20 +185,14 @@ func diffConfigurations(before, after *cib.Elem) []string {
 	return insight.Diff(format(before), format(after))
 }
 
-// maskOutput holds the command's output back until the returned function prints it without the
-// secrets of some CIBs.
-func (a *app) maskOutput(documents ...*cib.Elem) (flush func()) {
-	var r redact.Redactor
-	for _, d := range documents {
-		r.Learn(d)
-	}
-	var out, errs strings.Builder
-	stdout, stderr := a.Stdout, a.Stderr
-	a.Stdout, a.Stderr = &out, &errs
+// maskErrors holds the command's messages back until the returned function prints them without secrets.
+func (a *app) maskErrors(r *redact.Redactor) (flush func()) {
+	var errs strings.Builder
+	stderr := a.Stderr
+	a.Stderr = &errs
 	return func() {
-		a.Stdout, a.Stderr = stdout, stderr
+		a.Stderr = stderr
 		a.Errorf("%s", r.Log(errs.String()))
-		a.Printf("%s", r.Log(out.String()))
 	}
 }
 
@@ -225,14 +228,25 @@ func (a *app) configureValidate() *cobra.Command {
 			return a.printValidity(args[0], ch, o)
 		},
 	}
-	return a.loadFlags(c, &o)
+	return a.JSONFlag(a.loadFlags(c, &o))
 }
 
 // printValidity prints the problems of a change, and whether it is valid.
 func (a *app) printValidity(name string, ch *change.Change, o session.LoadOptions) error {
-	if err := a.ReportProblems(name, ch, o); err != nil {
-		return face.Failf(face.BadData, "%s is not valid", name)
+	err := a.ReportProblems(name, ch, o)
+	if err != nil {
+		err = face.Failf(face.BadData, "%s is not valid", name)
 	}
-	a.Printf("%s is valid\n", name)
-	return nil
+	if a.JSON {
+		var problems []ops.TextProblem
+		for _, p := range ch.Problems {
+			problems = append(problems,
+				ops.TextProblem{Line: p.Line, Severity: p.Severity.String(), ID: p.ID, Text: p.Msg, Remedy: p.Remedy})
+		}
+		return cmp.Or(a.PrintJSON(command.Object{"valid": err == nil, "problems": problems}), err)
+	}
+	if err == nil {
+		a.Printf("%s is valid\n", name)
+	}
+	return err
 }

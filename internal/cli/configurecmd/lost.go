@@ -44,13 +44,16 @@ func (a *app) configureLost() *cobra.Command {
 	c.Flags().BoolVar(&merge, "merge", false, "apply the changes to the current configuration")
 	c.Flags().BoolVar(&drop, "drop", false, "discard the changes")
 	c.MarkFlagsMutuallyExclusive("merge", "drop")
-	return a.WaitFlags(c)
+	return a.JSONFlag(a.WaitFlags(c))
 }
 
 func (a *app) listLost(ctx context.Context) error {
 	all, err := client.Do[[]ops.Lost](ctx, a.Client(), ops.ListLost{})
 	if err != nil {
 		return err
+	}
+	if a.JSON {
+		return a.PrintJSON(all)
 	}
 	if len(all) == 0 {
 		a.Printf("no superseded changes\n")
@@ -81,10 +84,7 @@ func (a *app) showLost(ctx context.Context, name string) error {
 			return err
 		}
 	}
-	for _, line := range insight.DiffConfig(crm.Format(l.Base), crm.Format(l.Config)) {
-		a.Printf("%s\n", line)
-	}
-	return nil
+	return a.PrintLines(insight.DiffConfig(crm.Format(l.Base), crm.Format(l.Config)))
 }
 
 func (a *app) mergeLost(ctx context.Context, name string) error {

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mainstay/cib"
+	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
 	"mainstay/internal/pure/ownership"
 )
@@ -37,16 +38,23 @@ func (a *app) configureOwners() *cobra.Command {
 	c.Flags().StringVar(&agent, "agent", "", "treat the attribute or constraint `NAME` as an agent's record")
 	c.Flags().StringVar(&administrator, "administrator", "", "let files change `NAME` again, until an agent writes it")
 	c.MarkFlagsMutuallyExclusive("agent", "administrator")
-	return a.WaitFlags(c)
+	return a.JSONFlag(a.WaitFlags(c))
 }
 
 func (a *app) listOwners(root *cib.Elem) error {
-	table := tabwriter.NewWriter(a.Stdout, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "KIND\tSECTION\tNAME")
+	var list []command.Object
 	for _, i := range ownership.List(root) {
 		if i.Kind != ownership.Intent && i.Kind != ownership.Derived && !i.IsMark() {
-			fmt.Fprintf(table, "%s\t%s\t%s\n", i.Kind, i.Section, i.Key)
+			list = append(list, command.Object{"kind": fmt.Sprint(i.Kind), "section": i.Section, "name": i.Key.String()})
 		}
+	}
+	if a.JSON {
+		return a.PrintJSON(list)
+	}
+	table := tabwriter.NewWriter(a.Stdout, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "KIND\tSECTION\tNAME")
+	for _, i := range list {
+		fmt.Fprintf(table, "%s\t%s\t%s\n", i["kind"], i["section"], i["name"])
 	}
 	return table.Flush()
 }

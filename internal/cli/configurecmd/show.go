@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mainstay/cib"
+	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
 	"mainstay/internal/pure/ownership"
 	"mainstay/shell/crm"
@@ -18,7 +19,7 @@ type showOptions struct {
 }
 
 func (o *showOptions) addFlags(c *cobra.Command) *cobra.Command {
-	c.Flags().StringVarP(&o.format, "output", "o", "crm", "output format: crm or xml")
+	c.Flags().StringVarP(&o.format, "output", "o", "crm", "output format: crm, xml or json")
 	c.Flags().BoolVar(&o.exact, "exact", false, "include the records of agents and of the cluster")
 	c.Flags().BoolVar(&o.intentOnly, "intent-only", false, "also omit the operating state, such as standby and bans")
 	c.MarkFlagsMutuallyExclusive("exact", "intent-only")
@@ -62,8 +63,7 @@ func (a *app) configureShow() *cobra.Command {
 
 func (a *app) show(root *cib.Elem, ids []string, o showOptions) error {
 	root, omitted := o.export(root, ids)
-	text, err := showConfig(root, o.format, ids)
-	a.Printf("%s", text)
+	err := a.printConfig(root, o.format, ids)
 	omitted = slices.DeleteFunc(omitted, func(k ownership.Key) bool {
 		return len(ids) > 0 && !slices.Contains(ids, k.Holder) && !slices.Contains(ids, k.Name)
 	})
@@ -73,12 +73,40 @@ func (a *app) show(root *cib.Elem, ids []string, o showOptions) error {
 	return err
 }
 
-// showConfig writes the configuration, or the objects with the given ids.
-func showConfig(root *cib.Elem, format string, ids []string) (string, error) {
+func (a *app) printConfig(root *cib.Elem, format string, ids []string) error {
+	if format != "json" {
+		text, err := showConfig(root, format, ids)
+		a.Printf("%s", text)
+		return err
+	}
+	if len(ids) == 0 {
+		return a.PrintJSON(command.ConvertElement(root.Child("configuration")))
+	}
+	if err := checkObjects(root, ids); err != nil {
+		return err
+	}
+	var list []command.Object
+	for _, id := range ids {
+		for _, e := range objects(root, id) {
+			list = append(list, command.ConvertElement(e))
+		}
+	}
+	return a.PrintJSON(list)
+}
+
+func checkObjects(root *cib.Elem, ids []string) error {
 	for _, id := range ids {
 		if len(objects(root, id)) == 0 {
-			return "", face.Failf(face.NoSuch, "object %q not found in the configuration", id)
+			return face.Failf(face.NoSuch, "object %q not found in the configuration", id)
 		}
+	}
+	return nil
+}
+
+// showConfig writes the configuration, or the objects with the given ids.
+func showConfig(root *cib.Elem, format string, ids []string) (string, error) {
+	if err := checkObjects(root, ids); err != nil {
+		return "", err
 	}
 	switch {
 	case format == "crm":
@@ -88,7 +116,7 @@ func showConfig(root *cib.Elem, format string, ids []string) (string, error) {
 		}
 		return text, nil
 	case format != "xml":
-		return "", face.Failf(face.Usage, "invalid output format %q: expected crm or xml", format)
+		return "", face.Failf(face.Usage, "invalid output format %q: expected crm, xml or json", format)
 	case len(ids) == 0:
 		return root.String(), nil
 	}

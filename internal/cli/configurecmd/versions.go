@@ -41,12 +41,12 @@ func (a *app) configureVersions() *cobra.Command {
 	c.Flags().IntVar(&o.limit, "limit", 20, "maximum number of versions; 0 lists all")
 	c.Flags().BoolVar(&o.diff, "diff", false, "show the changes of each version")
 	c.Flags().StringVarP(&o.format, "output", "o", "text", "output format: text or json")
-	c.AddCommand(a.versionsShow(), &cobra.Command{
+	c.AddCommand(a.versionsShow(), a.JSONFlag(&cobra.Command{
 		Use: "diff FROM [TO]", Short: "Show the changes between two versions (default TO: the live configuration)", Args: cobra.RangeArgs(1, 2),
 		RunE: func(c *cobra.Command, args []string) error {
 			return a.diffVersions(c.Context(), args[0], append(args, liveVersion)[1], "")
 		},
-	})
+	}))
 	return c
 }
 
@@ -83,6 +83,9 @@ func (a *app) diffVersions(ctx context.Context, from, to, indent string) error {
 			return err
 		}
 		texts[i] = crm.Format(root)
+	}
+	if a.JSON {
+		return a.PrintJSON(insight.DiffConfig(texts[0], texts[1]))
 	}
 	for _, line := range insight.DiffConfig(texts[0], texts[1]) {
 		a.Printf("%s%s\n", indent, line)

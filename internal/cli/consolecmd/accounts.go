@@ -42,11 +42,11 @@ func (a *app) consoleAccount() *cobra.Command {
 				return a.Client().Tell(c.Context(), ops.RemoveAccount{Name: args[0]})
 			},
 		},
-		&cobra.Command{
+		a.JSONFlag(&cobra.Command{
 			Use: "list", Short: "List the accounts", Args: cobra.NoArgs,
 			Example: "  mainstay console account list",
 			RunE:    func(c *cobra.Command, _ []string) error { return a.listCredentials(c.Context(), ops.KindAccount) },
-		})
+		}))
 }
 
 func (a *app) accountAdd() *cobra.Command {

@@ -64,7 +64,7 @@ func (a *app) hintAtFirewall(link string) {
 }
 
 func (a *app) consoleAuthority() *cobra.Command {
-	return &cobra.Command{
+	return a.JSONFlag(&cobra.Command{
 		Use: "ca", Short: "Print the console's CA certificate",
 		Long: "Print the certificate of the cluster's own CA. A browser that trusts it accepts\n" +
 			"the console of every node. The CA is valid only for these nodes.",
@@ -75,8 +75,11 @@ func (a *app) consoleAuthority() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if a.JSON {
+				return a.PrintJSON(ca)
+			}
 			a.Printf("%s", ca.Certificate)
 			return nil
 		},
-	}
+	})
 }

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -130,11 +131,11 @@ func (a *app) printing(kind ops.CredentialKind, line func(ops.Issued) string, c 
 }
 
 func (a *app) consoleCredentials() *cobra.Command {
-	return &cobra.Command{
+	return a.JSONFlag(&cobra.Command{
 		Use: "credentials", Short: "List the valid accounts, certificates, tokens and shares", Args: cobra.NoArgs,
 		Example: "  mainstay console credentials",
 		RunE:    func(c *cobra.Command, _ []string) error { return a.listCredentials(c.Context(), "") },
-	}
+	})
 }
 
 // listCredentials prints the credentials of one kind, or of all.
@@ -143,6 +144,10 @@ func (a *app) listCredentials(ctx context.Context, kind ops.CredentialKind) erro
 	if err != nil {
 		return err
 	}
+	list = slices.DeleteFunc(list, func(x ops.Credential) bool { return kind != "" && x.Kind != kind })
+	if a.JSON {
+		return a.PrintJSON(list)
+	}
 	w := tabwriter.NewWriter(a.Stdout, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "ID\tNAME\tKIND\tUSER\tMODE\tEXPIRES\tFROM")
 	for _, x := range list {
@@ -150,9 +155,8 @@ func (a *app) listCredentials(ctx context.Context, kind ops.CredentialKind) erro
 		if x.Kind == ops.KindAccount {
 			until = "-"
 		}
-		if kind == "" || x.Kind == kind {
-			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n", x.ID, x.Name, x.Kind, x.User, x.Mode, until, cmp.Or(strings.Join(x.From, ","), "anywhere"))
-		}
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n", x.ID, x.Name, x.Kind, x.User, x.Mode, until,
+			cmp.Or(strings.Join(x.From, ","), "anywhere"))
 	}
 	return w.Flush()
 }

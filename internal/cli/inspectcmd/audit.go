@@ -24,6 +24,9 @@ func (a *app) auditCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if a.JSON {
+				return a.PrintJSON(list)
+			}
 			for i := len(list) - 1; i >= 0; i-- {
 				d := list[i]
 				from := d.Node
@@ -45,5 +48,5 @@ func (a *app) auditCommand() *cobra.Command {
 	}
 	c.Flags().StringVar(&q.User, "user", "", "show only changes made by this user")
 	c.Flags().IntVar(&q.Limit, "limit", 100, "maximum number of entries")
-	return c
+	return a.JSONFlag(c)
 }

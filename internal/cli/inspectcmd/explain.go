@@ -49,13 +49,16 @@ func (a *app) explainCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if a.JSON {
+				return a.PrintJSON(x)
+			}
 			width, _ := command.TerminalSize(a.Stdout)
 			a.Printf("%s", wrapLines(formatExplanation(x), width))
 			return nil
 		},
 	}
 	c.Flags().StringVar(&at, "at", "", "explain the state before this transition instead of the current state (see \"mainstay history\")")
-	return c
+	return a.JSONFlag(c)
 }
 
 // situation is what the scheduler has to judge: the present state, or that before a

@@ -51,6 +51,10 @@ func (a *app) historyCommand() *cobra.Command {
 				a.Printf("%s", t.Input.AppendXML(nil, true))
 				return nil
 			}
+			if a.JSON {
+				t.Input = nil // it is large; --input prints it
+				return a.PrintJSON(t)
+			}
 			a.printTransition(t, actions)
 			return a.printOutages(c.Context(), t)
 		},
@@ -59,11 +63,14 @@ func (a *app) historyCommand() *cobra.Command {
 	c.Flags().StringVar(&at, "at", "", "show the cluster status at a past time (03:12, \"2026-12-18 03:12\") or before a transition")
 	c.AddCommand(a.differenceCommand(), a.auditCommand())
 	c.Flags().BoolVar(&actions, "actions", false, "list every action with its dependencies")
-	return c
+	return a.JSONFlag(c)
 }
 
 // listHistory prints one line per transition, oldest first.
 func (a *app) listHistory(ctx context.Context, list []ops.Transition) error {
+	if a.JSON {
+		return a.PrintJSON(list)
+	}
 	if len(list) == 0 {
 		return nil
 	}

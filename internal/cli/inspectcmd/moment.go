@@ -72,6 +72,10 @@ func (a *app) showMoment(ctx context.Context, at string) error {
 	}
 	in := sched.Input{CIB: t.Input, Now: t.Started}
 	f := &view.Frame{Cluster: sched.Unpack(in), CIB: t.Input, Now: t.Started}
+	if a.JSON {
+		a.Printf("%s", view.JSON(f))
+		return nil
+	}
 	text, err := display.Render(f, "text", face.Program+" history", statusOptions{view: view.Options{Inactive: true}, plain: true, failcounts: true}.options(), view.Page{})
 	if err != nil {
 		return err
@@ -112,7 +116,7 @@ func phases(o ops.Outage) string {
 
 // differenceCommand compares two moments.
 func (a *app) differenceCommand() *cobra.Command {
-	return &cobra.Command{
+	return a.JSONFlag(&cobra.Command{
 		Use: "diff FROM [TO]", Short: "Show how resources, nodes and configuration changed between two points in time",
 		Long: "Compare the cluster states before two transitions. A time selects the last\n" +
 			"transition that had started by then. TO defaults to the current state.",
@@ -135,10 +139,13 @@ func (a *app) differenceCommand() *cobra.Command {
 				}
 				at[i] = sched.Input{CIB: t.Input, Now: t.Started}
 			}
+			if a.JSON {
+				return a.PrintJSON(insight.Compare(at[0], at[1]))
+			}
 			a.printDifference(insight.Compare(at[0], at[1]))
 			return nil
 		},
-	}
+	})
 }
 
 func (a *app) printDifference(d ops.Difference) {

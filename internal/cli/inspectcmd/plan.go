@@ -43,7 +43,7 @@ func (a *app) planCommand() *cobra.Command {
 	f.StringSliceVar(&q.Suppose.Up, "up", nil, "assume that these nodes are online")
 	f.StringSliceVar(&q.Suppose.Standby, "standby", nil, "assume that these nodes are in standby")
 	f.StringArrayVar(&q.Suppose.Fail, "fail", nil, "assume that this RESOURCE[@NODE] has failed")
-	return c
+	return a.JSONFlag(c)
 }
 
 func (a *app) plan(ctx context.Context, q ops.MakePlan, apply, yes bool) error {
@@ -56,7 +56,9 @@ func (a *app) plan(ctx context.Context, q ops.MakePlan, apply, yes bool) error {
 	if err != nil {
 		return err
 	}
-	a.printPlan(shown.Plan)
+	if err := a.printPlan(shown.Plan); err != nil {
+		return err
+	}
 	if !apply || shown.Empty {
 		return nil
 	}
@@ -79,7 +81,9 @@ func (a *app) plan(ctx context.Context, q ops.MakePlan, apply, yes bool) error {
 		return err
 	}
 	if !insight.SameEffect(shown.Plan, again.Plan) {
-		a.printPlan(again.Plan)
+		if err := a.printPlan(again.Plan); err != nil {
+			return err
+		}
 		return face.Failf(face.Old, "the cluster state changed, and the plan is now different; nothing was applied\n"+
 			"  remedy: review the new plan and run the command again")
 	}
@@ -116,7 +120,10 @@ func (a *app) snapshot(ctx context.Context) (plan.Now, error) {
 }
 
 // printPlan prints a plan.
-func (a *app) printPlan(p ops.Plan) {
+func (a *app) printPlan(p ops.Plan) error {
+	if a.JSON {
+		return a.PrintJSON(p)
+	}
 	if p.Said != "" {
 		a.Printf("%s\n", p.Said)
 	}
@@ -138,6 +145,7 @@ func (a *app) printPlan(p ops.Plan) {
 		a.Printf("%s: %s\n", x.Severity, x.Text)
 	}
 	a.Printf("%s\n", p.Sentence)
+	return nil
 }
 
 // outageLine tells how long a service is away.

@@ -108,15 +108,19 @@ func (a *app) playgroundCommands(dir *string) []*cobra.Command {
 				a.Printf("%s\n", link)
 				return nil
 			}},
-		{Use: "status", Short: "Show the power state, links and processes of each node", Args: cobra.NoArgs,
+		a.JSONFlag(&cobra.Command{Use: "status", Args: cobra.NoArgs,
+			Short: "Show the power state, links and processes of each node",
 			RunE: func(*cobra.Command, []string) error {
 				r, err := playground.Status(*dir)
 				if err != nil {
 					return playgroundError(err)
 				}
+				if a.JSON {
+					return a.PrintJSON(r)
+				}
 				playground.WriteReport(a.Stdout, r)
 				return nil
-			}},
+			}}),
 		{Use: "down", Short: "Stop the playground and remove its files", Args: cobra.NoArgs,
 			RunE: func(*cobra.Command, []string) error {
 				if err := playground.Down(*dir); !errors.Is(err, playground.ErrNone) {
@@ -174,6 +178,7 @@ func (a *app) playgroundRehearse(dir *string) *cobra.Command {
 	var h playground.Rehearsal
 	c := &cobra.Command{
 		Use: "rehearse [CONFIG]", Short: "Power off the node that has the virtual IP, and measure the outage",
+		Aliases: []string{"demo"},
 		Long: "Power off the node that has the public virtual IP, while an external client\n" +
 			"polls that address every 5 ms and writes rows to the database through it. Print\n" +
 			"a timeline, and report whether any acknowledged rows were lost. If no playground\n" +

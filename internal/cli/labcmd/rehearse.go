@@ -64,7 +64,7 @@ func (a *app) rehearseCommand() *cobra.Command {
 		Example: "  mainstay rehearse examples/controllers.crm --nodes node1,node2,node3\n" +
 			"  mainstay rehearse new.crm --conf /etc/corosync/corosync.conf --fail-on 'outage>30s,double-owner'\n" +
 			"  mainstay rehearse new.crm --explain power:node1\n" +
-			"  mainstay rehearse --pairs --budget 2000 --json > rehearsal.json",
+			"  mainstay rehearse --pairs --budget 2000 -o json > rehearsal.json",
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			o.bootSaid = c.Flags().Changed("boot")
@@ -89,8 +89,8 @@ func (a *app) rehearseCommand() *cobra.Command {
 	f.StringArrayVar(&o.only, "only", nil, "run only this scenario, such as stop:db@idle; can be repeated")
 	f.StringVar(&o.explain, "explain", "", "run only this scenario and print its timeline")
 	f.BoolVar(&o.list, "list", false, "list the scenarios without running them")
-	f.BoolVar(&o.json, "json", false, "print the result as JSON")
-	return c
+	f.BoolVar(&o.json, "json", false, "same as --output json")
+	return a.JSONFlag(c)
 }
 
 // check refuses values that mean nothing, and flags that do not go together: a gate
@@ -177,10 +177,7 @@ func (a *app) runRehearsal(ctx context.Context, args []string, o rehearseOptions
 	}
 	if o.list {
 		faults, _ := s.Unlike(s.Faults(), o.run.Alike)
-		for _, c := range rehearse.Singles(faults, o.run.Phases) {
-			a.Printf("%-40s %s\n", c, c.Text())
-		}
-		return nil
+		return a.listScenarios(rehearse.Singles(faults, o.run.Phases))
 	}
 	process.TuneGC(a.Getenv, process.RehearsalGrowth, process.RehearsalLimit)
 	bar := a.progressBar()
@@ -196,6 +193,19 @@ func (a *app) runRehearsal(ctx context.Context, args []string, o rehearseOptions
 		return err
 	}
 	return a.failOn(conditions, rep)
+}
+
+func (a *app) listScenarios(cases []rehearse.Case) error {
+	var list []command.Object
+	var lines []string
+	for _, c := range cases {
+		list = append(list, command.Object{"scenario": c.String(), "description": c.Text()})
+		lines = append(lines, fmt.Sprintf("%-40s %s", c, c.Text()))
+	}
+	if a.JSON {
+		return a.PrintJSON(list)
+	}
+	return a.PrintLines(lines)
 }
 
 // loadSubject is what is to be played: configuration and machines.
@@ -268,7 +278,7 @@ func (a *app) leases(path string, own bool) (*ticket.Config, error) {
 // printRehearsal writes the result.
 func (a *app) printRehearsal(rep *rehearse.Report, o rehearseOptions) error {
 	switch {
-	case o.json:
+	case o.json || a.JSON:
 		e := json.NewEncoder(a.Stdout)
 		e.SetIndent("", "  ")
 		if err := e.Encode(rep); err != nil {

@@ -52,7 +52,7 @@ func (a *app) simulateCommand() *cobra.Command {
 			panic(err) // the flags are declared above
 		}
 	}
-	return c
+	return a.JSONFlag(c)
 }
 
 func (a *app) simulate(ctx context.Context, o simulateOptions) error {
@@ -88,9 +88,28 @@ func (a *app) simulate(ctx context.Context, o simulateOptions) error {
 	if o.scores {
 		args = append(args, "--show-scores")
 	}
+	return a.runSimulator(ctx, root, args)
+}
+
+// runSimulator prints the result of crm_simulate. JSON has the structure of its XML, which is stable.
+func (a *app) runSimulator(ctx context.Context, root *cib.Elem, args []string) error {
+	var xml bytes.Buffer
 	env := *a.Env
 	env.Stdin = bytes.NewReader(root.AppendXML(nil, true))
-	if code := a.Program.Tool("crm_simulate")(ctx, &env, args); code != face.OK {
+	if a.JSON {
+		env.Stdout, args = &xml, append(args, "--output-as=xml")
+	}
+	code := a.Program.Tool("crm_simulate")(ctx, &env, args)
+	if xml.Len() > 0 {
+		result, err := cib.Parse(xml.Bytes())
+		if err != nil {
+			return face.Failf(face.Error, "cannot convert the simulation to JSON: %v", err)
+		}
+		if err := a.PrintJSON(command.ConvertElement(result)); err != nil {
+			return err
+		}
+	}
+	if code != face.OK {
 		return face.Silent(code)
 	}
 	return nil

@@ -1,6 +1,7 @@
 package nodecmd
 
 import (
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -18,6 +19,8 @@ func (a *app) fenceCommand() *cobra.Command {
 	var timeout time.Duration
 	c := &cobra.Command{
 		Use: "fence NODE", Short: "Fence a node: reboot it or power it off through its fence device", GroupID: command.GroupManage,
+		Long: "Reboot a node, or power it off, through its fence device. To add a fence device,\n" +
+			"see \"mainstay resource create --help\".",
 		Example: "  mainstay fence node3\n  mainstay fence node3 --action off\n  mainstay fence history",
 		Args:    cobra.ExactArgs(1), ValidArgsFunction: a.CompleteNodes,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -26,6 +29,9 @@ func (a *app) fenceCommand() *cobra.Command {
 				return err
 			}
 			p, err := intent.NeedNode(root, args[0])
+			if err != nil && command.LookUpGuess(c, args[0]) != "" {
+				return command.Unknown(c, args[0])
+			}
 			if err != nil {
 				return err
 			}
@@ -58,7 +64,7 @@ func (a *app) fenceCommand() *cobra.Command {
 }
 
 func (a *app) fenceHistoryCommand() *cobra.Command {
-	return &cobra.Command{
+	return a.JSONFlag(&cobra.Command{
 		Use: "history [NODE]", Short: "Show the fencing history", Args: cobra.MaximumNArgs(1),
 		ValidArgsFunction: a.CompleteNodes,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -66,10 +72,11 @@ func (a *app) fenceHistoryCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			for _, e := range s.Fencing {
-				if len(args) > 0 && e.Node != args[0] {
-					continue
-				}
+			list := slices.DeleteFunc(s.Fencing, func(e ops.Fencing) bool { return len(args) > 0 && e.Node != args[0] })
+			if a.JSON {
+				return a.PrintJSON(list)
+			}
+			for _, e := range list {
 				result, when := "pending", e.Started
 				switch {
 				case e.Done && e.OK:
@@ -89,7 +96,7 @@ func (a *app) fenceHistoryCommand() *cobra.Command {
 			}
 			return nil
 		},
-	}
+	})
 }
 
 func orDash(s string) string {

@@ -2,7 +2,6 @@ package nodecmd
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -15,6 +14,7 @@ import (
 	"mainstay/internal/face"
 	"mainstay/internal/workflow/change"
 	"mainstay/ops"
+	"mainstay/view"
 )
 
 // nodeCommand is "mainstay node …".
@@ -114,12 +114,15 @@ func (a *app) attributeCommand() *cobra.Command {
 			if !set && !o.remove {
 				return a.showAttribute(root, p, name)
 			}
+			if a.JSON {
+				return face.Failf(face.Usage, "--output cannot be combined with a change")
+			}
 			return a.setAttribute(c.Context(), root, p, name, value, o)
 		},
 	}
 	c.Flags().BoolVar(&o.transient, "transient", false, "use a transient attribute, which is cleared when the node leaves the cluster")
 	c.Flags().BoolVar(&o.remove, "delete", false, "delete the attribute")
-	return a.WaitFlags(c)
+	return a.JSONFlag(a.WaitFlags(c))
 }
 
 func (a *app) setAttribute(ctx context.Context, root *cib.Elem, p *cib.Place, name, value string, o attributeOptions) error {
@@ -155,6 +158,9 @@ func (a *app) showAttribute(root *cib.Elem, p *cib.Place, name string) error {
 	if !ok {
 		return noAttribute(p, name)
 	}
+	if a.JSON {
+		return a.PrintJSON(command.Object{name: pair.Value})
+	}
 	a.Printf("%s\n", pair.Value)
 	return nil
 }
@@ -164,29 +170,39 @@ func (a *app) showAttributes(ctx context.Context, p *cib.Place) error {
 	if err != nil {
 		return err
 	}
+	var lines []string
+	values := command.Object{}
 	for _, n := range st.Nodes {
 		if n.ID == p.Elem.ID() || n.Name == p.Elem.Get("uname") {
 			for _, at := range n.Attributes {
-				a.Printf("%s=%s\n", at.Name, at.Value)
+				lines, values[at.Name] = append(lines, at.Name+"="+at.Value), at.Value
 			}
 		}
 	}
-	return nil
+	if a.JSON {
+		return a.PrintJSON(values)
+	}
+	return a.PrintLines(lines)
 }
 
 // nodeListCommand lists nodes and their state.
 func (a *app) nodeListCommand() *cobra.Command {
-	return &cobra.Command{
+	return a.JSONFlag(&cobra.Command{
 		Use: "list", Short: "List nodes with their ID, state and number of running resources", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			st, err := a.ClusterStatus(c.Context())
 			if err != nil {
 				return err
 			}
-			for _, n := range st.Nodes {
-				a.Printf("%s\n", strings.TrimRight(fmt.Sprintf("%-16s %-6s %-28s %d", n.Name, n.ID, insight.NodeState(n), n.Running), " "))
+			if a.JSON {
+				return a.PrintField(view.JSON(&view.Frame{Cluster: st}), "nodes")
+			}
+			const row = "%-16s %-6s %-28s %v\n"
+			a.Printf(row, "NAME", "ID", "STATE", "RESOURCES")
+			for _, n := range st.Nodes { // the API keeps its older word for the DC
+				a.Printf(row, n.Name, n.ID, strings.Replace(insight.NodeState(n), "coordinator", "DC", 1), n.Running)
 			}
 			return nil
 		},
-	}
+	})
 }

@@ -1,6 +1,7 @@
 package openstackcmd
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -54,10 +55,25 @@ func (a *app) openstackCommand() *cobra.Command {
 }
 
 func (a *app) openstackPlan() *cobra.Command {
-	return a.addDeployment(&cobra.Command{
+	return a.JSONFlag(a.addDeployment(&cobra.Command{
 		Use: "plan FILE", Short: "Show the changes that apply would make to the files and to the CIB", Args: cobra.ExactArgs(1),
 		Example: "  mainstay openstack plan --all cloud.conf",
-	}, (*openstack.Deployer).Plan, (*openstack.Deployer).PlanAll)
+	}, a.withJSON((*openstack.Deployer).Plan), a.withJSON((*openstack.Deployer).PlanAll)))
+}
+
+// withJSON makes a preview print the lines of its diff as a JSON list, if that was requested.
+func (a *app) withJSON(preview deployment) deployment {
+	return func(d *openstack.Deployer, ctx context.Context, file string, o openstack.Options) error {
+		if !a.JSON {
+			return preview(d, ctx, file, o)
+		}
+		var diff strings.Builder
+		stdout := a.Stdout
+		a.Stdout = &diff
+		err := preview(d, ctx, file, o)
+		a.Stdout = stdout
+		return cmp.Or(a.PrintJSON(strings.FieldsFunc(diff.String(), func(r rune) bool { return r == '\n' })), err)
+	}
 }
 
 func (a *app) openstackApply() *cobra.Command {
@@ -126,6 +142,12 @@ func (a *app) openstackCheck() *cobra.Command {
 				return err
 			}
 			found := blueprint.Check(files)
+			if a.JSON {
+				if err := a.PrintJSON(command.ConvertProblems(found)); err != nil || !conf.Failed(found) {
+					return err
+				}
+				return face.Silent(face.Error)
+			}
 			for _, p := range found {
 				a.Printf("%s\n", face.FormatEvent(openstack.ProblemEvent(p)))
 			}
@@ -139,5 +161,5 @@ func (a *app) openstackCheck() *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&root, "root", "", "read files below this directory instead of /")
-	return c
+	return a.JSONFlag(c)
 }

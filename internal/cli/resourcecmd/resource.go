@@ -17,6 +17,7 @@ import (
 	"mainstay/internal/workflow/settle"
 	"mainstay/ops"
 	"mainstay/status"
+	"mainstay/view"
 )
 
 // resourceCommand is "mainstay resource …".
@@ -195,19 +196,22 @@ func (a *app) cleanupCommand(use, short string) *cobra.Command {
 
 // listCommand lists what is configured and where it runs.
 func (a *app) listCommand() *cobra.Command {
-	return &cobra.Command{
+	return a.JSONFlag(&cobra.Command{
 		Use: "list", Short: "List resources with their agent, role and nodes", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			st, err := a.ClusterStatus(c.Context())
 			if err != nil {
 				return err
 			}
+			if a.JSON {
+				return a.PrintField(view.JSON(&view.Frame{Cluster: st}), "resources")
+			}
 			for _, r := range st.Resources {
 				a.listResource(r, "")
 			}
 			return nil
 		},
-	}
+	})
 }
 
 func (a *app) listResource(r *status.Resource, indent string) {
@@ -228,7 +232,7 @@ func (a *app) listResource(r *status.Resource, indent string) {
 
 // locateCommand prints where a resource is active.
 func (a *app) locateCommand() *cobra.Command {
-	return &cobra.Command{
+	return a.JSONFlag(&cobra.Command{
 		Use: "locate RESOURCE", Short: "Print the nodes on which a resource is active, one per line",
 		Args: cobra.ExactArgs(1), ValidArgsFunction: a.CompleteResources,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -240,13 +244,13 @@ func (a *app) locateCommand() *cobra.Command {
 				return err
 			}
 			nodes := a.ActiveOn(root, args[0])
-			for _, n := range nodes {
-				a.Printf("%s\n", n)
+			if err := a.PrintLines(nodes); err != nil {
+				return err
 			}
 			if len(nodes) == 0 {
 				return face.Failf(face.NoSuch, "resource %q is not running\n  remedy: find the cause with \"mainstay explain %s\"", args[0], args[0])
 			}
 			return nil
 		},
-	}
+	})
 }

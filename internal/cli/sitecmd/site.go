@@ -37,7 +37,7 @@ func (a *app) siteCommand() *cobra.Command {
 }
 
 func (a *app) siteDiff() *cobra.Command {
-	return &cobra.Command{
+	return a.JSONFlag(&cobra.Command{
 		Use: "diff FILE", Short: "Show how another site's configuration differs",
 		Example: "  ssh other-node mainstay configure show -o xml | mainstay site diff -",
 		Args:    cobra.ExactArgs(1),
@@ -46,10 +46,9 @@ func (a *app) siteDiff() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			a.printDifference(here, there)
-			return nil
+			return a.printDifference(here, there)
 		},
-	}
+	})
 }
 
 // bothSites reads the cluster's configuration, and another one from a file.
@@ -70,19 +69,20 @@ func (a *app) bothSites(ctx context.Context, file string) (here, there *cib.Elem
 }
 
 // printDifference prints object by object what differs.
-func (a *app) printDifference(here, there *cib.Elem) {
+func (a *app) printDifference(here, there *cib.Elem) error {
 	here, _ = ownership.Export(here, ownership.AgentRecord)
 	mine, own := twin.Common(here)
 	theirs, alien := twin.Common(there)
 	theirs = twin.Align(theirs, mine)
 	ids, restMine, restTheirs := twin.Objects(mine, theirs)
-	same := true
+	var differences []command.Object
 	tell := func(what, x, y string) {
 		if x == y {
 			return
 		}
-		same = false
+		differences = append(differences, command.Object{"object": what, "here": x, "there": y})
 		switch {
+		case a.JSON:
 		case y == "":
 			a.Printf("only here: %s", x)
 		case x == "":
@@ -100,12 +100,16 @@ func (a *app) printDifference(here, there *cib.Elem) {
 		tell(id, x, y)
 	}
 	tell("properties and defaults", crm.Format(restMine), crm.Format(restTheirs))
-	if same {
+	if a.JSON {
+		return a.PrintJSON(command.Object{"differences": differences, "ignored_here": own, "ignored_there": alien})
+	}
+	if len(differences) == 0 {
 		a.Printf("both sites have the same configuration\n")
 	}
 	if n := len(own) + len(alien); n > 0 {
 		a.Errorf("ignored site-specific objects: at this site %s; at the other site %s\n", orNothing(own), orNothing(alien))
 	}
+	return nil
 }
 
 func orNothing(ids []string) string {

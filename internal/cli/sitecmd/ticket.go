@@ -1,6 +1,7 @@
 package sitecmd
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
 	"slices"
@@ -15,7 +16,7 @@ import (
 
 // ticketApp is the state of the ticket commands.
 type ticketApp struct {
-	*face.Env
+	command.Base
 	sites  ticketctl.Client
 	config string // --config
 	dryRun bool
@@ -23,7 +24,7 @@ type ticketApp struct {
 
 // ticketCommand is "mainstay ticket …": which site may run a service.
 func (a *app) ticketCommand() *cobra.Command {
-	t := &ticketApp{Env: a.Env}
+	t := &ticketApp{Base: a.Base}
 	c := &cobra.Command{
 		Use: "ticket", Short: "Show, grant, revoke and move the tickets of a multi-site cluster", GroupID: command.GroupManage,
 		Long: "Without a subcommand, list each ticket with its owner, its expiry time and the\n" +
@@ -74,7 +75,7 @@ func (a *app) ticketCommand() *cobra.Command {
 		x.Flags().BoolVar(&t.sites.ForceGrant, "force", false, "do not wait for unreachable sites; grant a manual ticket even if another site owns it")
 	}
 	c.AddCommand(grant, revoke, move, t.simulateCommand(), t.checkCommand())
-	return c
+	return t.JSONFlag(c)
 }
 
 // plannable refuses what the node cannot do in this command's place. While a plan is made, the
@@ -87,7 +88,7 @@ func (t *ticketApp) plannable(c *cobra.Command) error {
 }
 
 func (t *ticketApp) checkCommand() *cobra.Command {
-	return &cobra.Command{
+	return t.JSONFlag(&cobra.Command{
 		Use: "check [TICKET...]", Args: cobra.ArbitraryArgs, Short: "Check whether this site could acquire tickets",
 		Long: "Run each ticket's before-acquire-handler on this node, as the site does before\n" +
 			"it acquires or renews the ticket, and show each program's output, result and\n" +
@@ -95,20 +96,25 @@ func (t *ticketApp) checkCommand() *cobra.Command {
 			"granted.",
 		Example: "  mainstay ticket check db",
 		RunE: func(c *cobra.Command, args []string) error {
+			if t.JSON {
+				var r checkRecorder
+				err := t.sites.Check(c.Context(), args, &r)
+				return cmp.Or(t.PrintJSON(r.checks), err)
+			}
 			return t.sites.Check(c.Context(), args, checkPrinter{t.Env})
 		},
-	}
+	})
 }
 
 func (t *ticketApp) simulateCommand() *cobra.Command {
-	return &cobra.Command{
+	return t.JSONFlag(&cobra.Command{
 		Use: "simulate [SITE...]", Args: cobra.ArbitraryArgs, Short: "Show where tickets would fail over if a site failed now",
 		Long: "For each SITE, or each site that owns a ticket, show which site would acquire\n" +
 			"its tickets, after how long, and which resources would start there. All sites\n" +
 			"and arbitrators are queried; nothing is changed.",
 		Example: "  mainstay ticket simulate\n  mainstay ticket simulate 192.0.2.10",
 		RunE:    func(c *cobra.Command, args []string) error { return t.simulate(c.Context(), args) },
-	}
+	})
 }
 
 func (t *ticketApp) moveCommand() *cobra.Command {

@@ -16,6 +16,9 @@ import (
 // show prints the owner of each ticket, and each member's view.
 func (t *ticketApp) show(ctx context.Context) error {
 	state := t.sites.Status(ctx)
+	if t.JSON {
+		return t.PrintJSON(convertStatus(state))
+	}
 	rows := []string{"TICKET\tOWNER\tEXPIRES\tREASON"}
 	for _, s := range state.Tickets {
 		rows = append(rows, strings.Join([]string{s.Name, cmp.Or(s.Owner, "-"), cmp.Or(s.Expires, "-"), cmp.Or(s.Reason, "-")}, "\t"))
@@ -102,6 +105,9 @@ func (t *ticketApp) simulate(ctx context.Context, names []string) error {
 	losses, err := t.sites.Simulate(ctx, names)
 	if err != nil {
 		return err
+	}
+	if t.JSON {
+		return t.PrintJSON(convertLosses(losses))
 	}
 	if len(losses) == 0 {
 		t.Printf("no ticket is granted\n")

@@ -1,6 +1,7 @@
 package witnesscmd
 
 import (
+	"cmp"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -15,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mainstay/internal/api/client"
+	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
 	"mainstay/qdevice"
 )
@@ -33,6 +35,9 @@ func (a *app) showDeviceStatus(c *cobra.Command, dir string) error {
 			"  remedy: on a host outside the cluster, run \"mainstay witness\" and \"mainstay witness invite\"; then run \"mainstay witness join TOKEN\" here")
 	}
 	d := s.Quorum.Device
+	if a.JSON {
+		return a.PrintJSON(d)
+	}
 	vote := "vote not granted to this node"
 	if d.Cast {
 		vote = "vote granted to this node"
@@ -55,7 +60,7 @@ func isWitness(dir string) bool {
 const statusSocket = "status.sock"
 
 func (a *app) witnessStatus(o *witnessOptions) *cobra.Command {
-	return &cobra.Command{
+	return a.JSONFlag(&cobra.Command{
 		Use: "status", Short: "Show the clusters and nodes that use the quorum device server", Args: cobra.NoArgs,
 		Long: "On the quorum device server, show the registered clusters and their connected\n" +
 			"nodes. On a cluster node, show its connection to the server.",
@@ -71,33 +76,54 @@ func (a *app) witnessStatus(o *witnessOptions) *cobra.Command {
 			if err != nil {
 				return face.Failf(face.Error, "%v", err)
 			}
-			a.Printf("fingerprint %s\n", hex.EncodeToString(print))
 			known, err := store.Clusters()
 			if err != nil {
 				return face.Failf(face.Error, "%v", err)
 			}
+			seats, err := readConnections(filepath.Join(o.dir, statusSocket))
+			if a.JSON {
+				var clusters []command.Object
+				for _, k := range known {
+					clusters = append(clusters, command.Object{"name": k.Cluster, "invited": k.Since})
+				}
+				return cmp.Or(a.PrintJSON(command.Object{"fingerprint": hex.EncodeToString(print), "clusters": clusters,
+					"connections": convertConnections(seats)}), err)
+			}
+			a.Printf("fingerprint %s\n", hex.EncodeToString(print))
 			for _, k := range known {
 				a.Printf("cluster %s, invited %s\n", k.Cluster, k.Since.Format(time.DateTime))
 			}
-			return a.showConnections(filepath.Join(o.dir, statusSocket))
+			return cmp.Or(a.printConnections(seats), err)
 		},
-	}
+	})
 }
 
-// showConnections prints who is connected to the running witness.
-func (a *app) showConnections(socket string) error {
+// readConnections asks the running server who is connected.
+func readConnections(socket string) (seats []qdevice.Seat, _ error) {
 	c, err := net.Dial("unix", socket)
 	if errors.Is(err, os.ErrNotExist) || errors.Is(err, syscall.ECONNREFUSED) {
-		return face.Failf(face.Disconnected, "the quorum device server is not running on this host\n  remedy: start it with \"mainstay witness\"")
+		return nil, face.Failf(face.Disconnected, "the quorum device server is not running on this host\n"+
+			"  remedy: start it with \"mainstay witness\"")
 	}
 	if err != nil {
-		return face.Failf(face.Error, "%v", err)
+		return nil, face.Failf(face.Error, "%v", err)
 	}
 	defer c.Close()
-	var seats []qdevice.Seat
 	if err := json.NewDecoder(c).Decode(&seats); err != nil {
-		return face.Failf(face.Error, "invalid response from the quorum device server: %v", err)
+		return nil, face.Failf(face.Error, "invalid response from the quorum device server: %v", err)
 	}
+	return seats, nil
+}
+
+func convertConnections(seats []qdevice.Seat) (out []command.Object) {
+	for _, s := range seats {
+		out = append(out, command.Object{"cluster": s.Cluster, "node": s.Node, "algorithm": s.Algorithm.String(),
+			"ring": s.Ring.String(), "members": s.Members, "vote": s.Vote.String(), "tls": s.Secure})
+	}
+	return out
+}
+
+func (a *app) printConnections(seats []qdevice.Seat) error {
 	w := tabwriter.NewWriter(a.Stdout, 0, 0, 2, ' ', 0)
 	for _, s := range seats {
 		var ids []string
