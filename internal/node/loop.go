@@ -301,6 +301,8 @@ func (l *Loop) wireIn(in wire.Input) {
 			l.log.Info("a node has appeared from another boot; it is admitted when its previous boot is known to have ended", "event", "link", "node", n.Name)
 		case wire.Excluded:
 			l.engineIn(engine.Excluded(x))
+		case wire.Removed:
+			l.retire()
 		case wire.LinkState:
 			l.engineIn(engine.LinkState(x))
 		case wire.Alarm:

@@ -63,6 +63,8 @@ type Setup struct {
 	// HoldsLocks reports whether the kernel may have DLM lockspaces. It is called only when the
 	// loop ends; nil: there are none.
 	HoldsLocks func() bool
+	// Removals is nil if removed nodes are not told to shut down.
+	Removals Removals
 	// NewestVersion returns the stored version that replaces a damaged CIB, if any. It may be nil.
 	NewestVersion func() (root *cib.Elem, provenance string)
 }
@@ -112,7 +114,9 @@ func NewLoop(s Setup) (*Loop, error) {
 		return nil, err
 	}
 	if s.Group == nil {
-		if links, err = wire.New(wireConfig(s)); err != nil {
+		cfg := wireConfig(s)
+		cfg.HasQuorum = func() bool { return e.Snapshot().Quorum.Quorate }
+		if links, err = wire.New(cfg); err != nil {
 			return nil, err
 		}
 	}
@@ -134,6 +138,9 @@ func wireConfig(s Setup) wire.Config {
 	c := wire.Config{Self: s.Self, Cluster: s.Conf.Totem.ClusterName, Plain: s.Key == nil, MTU: s.Conf.Totem.Payload(),
 		Mode: wire.Mode(s.Conf.Totem.LinkMode), Token: s.Conf.Totem.Token, Pause: s.Conf.Totem.ToleratedPause(), Rand: s.Host.Uint64,
 		Tolerance: s.Conf.StallTolerance(), Margin: s.Conf.Totem.SuspicionMargin(), Boot: s.Boot, Restarted: s.SameBoot}
+	if s.Removals != nil {
+		c.Removed = s.Removals.List()
+	}
 	if s.Key != nil {
 		c.Keys = append([][]byte{s.Key}, s.OldKeys...)
 	}
@@ -176,6 +183,7 @@ func (l *Loop) rebind(c *conf.Config) {
 
 // Configure takes over another configuration at run time. It is called from the loop.
 func (l *Loop) Configure(c *conf.Config) {
+	l.recordRemovals(c)
 	l.setup.Conf, l.token = c, c.Totem.Token
 	l.rebind(c)
 	l.ReconfigureLinks()

@@ -29,6 +29,27 @@ func TestGettingStarted(t *testing.T) {
 		g.sh(t, n, "systemctl disable --now mainstay && rm -r /etc/mainstay /var/lib/mainstay")
 	}
 	followGettingStarted(t, g)
+	checkRemovedNode(t, g)
+}
+
+// checkRemovedNode boots a node whose unit stayed enabled after its removal, and then adds it again.
+func checkRemovedNode(t *testing.T, g *rig) {
+	g.cluster(t, 2*time.Minute, "the fenced node to return", allOnline)
+	g.sh(t, "node1", "mainstay cluster stop node3 && mainstay node remove node3")
+	g.cutPower(t, "node3")
+	if err := g.PowerOn("node3"); err != nil {
+		t.Fatal(err)
+	}
+	g.says(t, time.Minute, "node3", "69", "systemctl show --value -p ExecMainStatus mainstay")
+	if out := g.sh(t, "node1", "mainstay status"); strings.Contains(out, "nodelist") {
+		t.Errorf("the removed node raised an alarm:\n%s", out)
+	}
+	if out := g.sh(t, "node3", "timeout 30 mainstay run --log - 2>&1 || true"); !strings.Contains(out, "was removed") ||
+		strings.Contains(out, "daemon starting") {
+		t.Errorf("the daemon started again:\n%s", out)
+	}
+	g.sh(t, "node3", "mainstay join --force --wait %s", tokenIn(t, g.sh(t, "node1", "mainstay invite")))
+	g.cluster(t, time.Minute, "the node to join again", allOnline)
 }
 
 // followGettingStarted runs the page's commands on three machines without a cluster.

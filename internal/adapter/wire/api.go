@@ -34,6 +34,10 @@ type Config struct {
 	Links   []Link // per link number; missing ones have the defaults
 	Mode    Mode
 
+	// Removed are former peers, which are told so while HasQuorum returns true; see removed.go.
+	Removed   []Peer
+	HasQuorum func() bool
+
 	// Boot names this boot of the machine. If it is empty, peers take every start for a restart.
 	Boot string
 	// Restarted says that another daemon ran before in this boot.
@@ -127,7 +131,7 @@ type (
 		Addr string
 		Size int
 	}
-	// Reconfigure changes everything but Self, Cluster, Boot, Restarted, Plain and Rand.
+	// Reconfigure changes everything but Self, Cluster, Boot, Restarted, Plain, Rand and HasQuorum.
 	Reconfigure struct{ Config Config }
 	// GiveUp ends the wait for a suspect, because there is evidence that it is dead.
 	GiveUp struct{ Node member.NodeID }
@@ -197,6 +201,8 @@ type (
 	Deferred struct{ Node member.NodeID }
 	// Excluded says whether the peers refuse this node because of another boot with its node ID.
 	Excluded struct{ Is bool }
+	// Removed says that the cluster has removed this node from its nodelist.
+	Removed struct{}
 	// LinkState tells of a link to a node that came up, went down, or whose
 	// measurements changed notably.
 	LinkState struct{ member.Link }
@@ -228,6 +234,7 @@ func (Heard) isEffect()            {}
 func (Unreachable) isEffect()      {}
 func (Deferred) isEffect()         {}
 func (Excluded) isEffect()         {}
+func (Removed) isEffect()          {}
 func (LinkState) isEffect()        {}
 func (Alarm) isEffect()            {}
 func (Over) isEffect()             {}

@@ -44,6 +44,7 @@ type identity struct {
 	rivals     []*rival
 	cutOffAt   time.Duration // when another node last reported that a duplicate has its traffic
 	refusesUs  bool          // the peer has a session with another boot of this node
+	notices    streak        // that this node was removed
 }
 
 // rival is another boot than that of the session.

@@ -96,6 +96,10 @@ type hello struct {
 	excluded  bool   // the sender has been refused as a duplicate
 	refused   uint64 // the receiver's epoch that the sender does not admit; 0: none
 	duplicate bool   // it is refused because another machine is known to be running as the receiver
+
+	// See removed.go.
+	takesNotices bool // the sender understands removed
+	removed      bool // the receiver was removed from the cluster; only echo is valid
 }
 
 func (h hello) append(b []byte) []byte {
@@ -106,7 +110,8 @@ func (h hello) append(b []byte) []byte {
 	b = appendKeys(b, h.keys)
 	b = binary.BigEndian.AppendUint64(b, h.boot)
 	b = binary.BigEndian.AppendUint64(b, h.refused)
-	return append(b, flag(h.restarted)|flag(h.duplicate)<<1|flag(h.excluded)<<2)
+	return append(b, flag(h.restarted)|flag(h.duplicate)<<1|flag(h.excluded)<<2|
+		flag(h.takesNotices)<<3|flag(h.removed)<<4)
 }
 
 func readHello(b []byte) (h hello, ok bool) {
@@ -118,6 +123,7 @@ func readHello(b []byte) (h hello, ok bool) {
 	h.boot, h.refused = r.u64(), r.u64()
 	flags := r.u8()
 	h.restarted, h.duplicate, h.excluded = flags&1 != 0, flags&2 != 0, flags&4 != 0
+	h.takesNotices, h.removed = flags&8 != 0, flags&16 != 0
 	return h, ok
 }
 

@@ -220,6 +220,8 @@ func (n *labNode) handle(effects []Effect) {
 		case Unreachable:
 			n.note("unreachable %d", e.Node)
 			n.lost = append(n.lost, e.Node)
+		case Removed:
+			n.note("removed")
 		case LinkState:
 			n.note("link %d/%d up=%v", e.Node, e.Number, e.Up)
 		case Alarm:

@@ -36,6 +36,7 @@ type Mux struct {
 	tolerance time.Duration // in force; see suspicion.go
 	silences  silences
 	exclusion exclusion
+	removals  removals
 	left      bool
 	touched   *peer  // whom this step is about alone, nil: anybody
 	body      []byte // scratch for bodies of heartbeats
@@ -80,7 +81,7 @@ func New(cfg Config) (*Mux, error) {
 	if cfg.Rand == nil {
 		return nil, errors.New("wire: a random number source is required")
 	}
-	m := &Mux{epoch: nonzero(cfg.Rand)}
+	m := &Mux{epoch: nonzero(cfg.Rand), removals: removals{told: map[string]*streak{}}}
 	if err := m.configure(cfg); err != nil {
 		return nil, err
 	}
@@ -255,7 +256,7 @@ func (m *Mux) Epoch() uint64 { return m.epoch }
 // reconfigure takes another configuration at run time.
 func (m *Mux) reconfigure(cfg Config) {
 	cfg.Self, cfg.Cluster, cfg.Plain, cfg.Rand = m.cfg.Self, m.cfg.Cluster, m.cfg.Plain, m.cfg.Rand
-	cfg.Boot, cfg.Restarted = m.cfg.Boot, m.cfg.Restarted
+	cfg.Boot, cfg.Restarted, cfg.HasQuorum = m.cfg.Boot, m.cfg.Restarted, m.cfg.HasQuorum
 	if err := m.configure(cfg); err != nil {
 		m.emit(Alarm{Kind: BadConfig, Count: 1, Text: err.Error() + "; keeping the current link configuration", Stands: true})
 		return

@@ -16,10 +16,14 @@ func (m *Mux) incoming(link int, addr string, data []byte) {
 		m.myself(addr, h, data)
 		return
 	}
+	if m.tellRemoved(link, addr, h, data) {
+		return
+	}
 	p := m.peer(h.from)
 	m.touched = p
 	if p == nil {
-		m.alarm(UnknownNode, addr, "node ID %d is not in this node's nodelist", h.from)
+		m.alarm(UnknownNode, addr, "node ID %d is not in this node's nodelist; "+
+			"if the sender was removed, run \"systemctl disable --now mainstay\" there", h.from)
 		return
 	}
 	if h.to != 0 && h.to != m.cfg.Self {

@@ -4,6 +4,8 @@ import (
 	"encoding/binary"
 	"slices"
 	"time"
+
+	"mainstay/member"
 )
 
 // A session with a peer begins with proof that it lives now. Each side makes up
@@ -86,7 +88,8 @@ func (m *Mux) hello(p *peer, links uint8, k *clusterKey, answer bool) {
 
 func (m *Mux) newHello(p *peer, answer bool) hello {
 	return hello{challenge: p.challenge, echo: p.theirs, accepted: p.epoch, answer: answer, keys: m.keyIDs(),
-		boot: hashBoot(m.cfg.Boot), restarted: m.cfg.Restarted, excluded: m.exclusion.isKnownDuplicate()}
+		takesNotices: true,
+		boot:         hashBoot(m.cfg.Boot), restarted: m.cfg.Restarted, excluded: m.exclusion.isKnownDuplicate()}
 }
 
 func (m *Mux) sendHello(p *peer, links uint8, k *clusterKey, body hello) {
@@ -94,14 +97,17 @@ func (m *Mux) sendHello(p *peer, links uint8, k *clusterKey, body hello) {
 	if links == 0 {
 		return
 	}
+	m.transmit(p, links, m.sealHello(p.id, k, body))
+}
+
+func (m *Mux) sealHello(to member.NodeID, k *clusterKey, body hello) []byte {
 	m.hellos++
-	h := header{kind: kindHello, key: k.id, from: m.cfg.Self, to: p.id, epoch: m.epoch, counter: m.hellos}
+	h := header{kind: kindHello, key: k.id, from: m.cfg.Self, to: to, epoch: m.epoch, counter: m.hellos}
 	b := make([]byte, headerSize, headerSize+helloClear+64+sealSize)
 	h.put(b)
 	b = binary.BigEndian.AppendUint32(b, m.tag)
 	b = body.append(b)
-	data := k.hello.close(b, headerSize+helloClear, h)
-	m.transmit(p, links, data)
+	return k.hello.close(b, headerSize+helloClear, h)
 }
 
 // answerHello sends a hello that somebody asked for, within limits.
@@ -125,6 +131,10 @@ func (m *Mux) onHello(p *peer, link int, addr string, h header, k *clusterKey, b
 	in, ok := readHello(body)
 	if !ok {
 		m.alarm(Damaged, addr, "received a malformed handshake packet")
+		return
+	}
+	if in.removed {
+		m.onNotice(p, in)
 		return
 	}
 	if h.epoch == p.epoch {

@@ -3,6 +3,7 @@ package nodecmd
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -17,13 +18,25 @@ func (a *app) removeCommand() *cobra.Command {
 		Use: "remove NODE", Short: "Remove an offline node from the cluster configuration",
 		Long: "Remove an offline node from the nodelist and from the CIB. If resources may still\n" +
 			"be active there, you must confirm that the node is powered off, as with\n" +
-			"\"mainstay fence confirm\". If it is still running, data will be corrupted.",
+			"\"mainstay fence confirm\". If it is still running, data will be corrupted.\n\n" +
+			"Stop the node first with \"mainstay cluster stop NODE\". If its daemon starts\n" +
+			"again, the members tell it to shut down and stay down. That needs the built-in\n" +
+			"ring and an unchanged key, so disable its unit before \"mainstay cluster rekey\".",
 		Args: cobra.ExactArgs(1), ValidArgsFunction: a.CompleteNodes,
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := a.NeedCluster("remove a node"); err != nil {
 				return err
 			}
-			return a.remove(c.Context(), ops.RemoveNode{Node: args[0], ConfirmOff: yes, Force: a.Force})
+			state, err := a.Client().Node(c.Context())
+			if err != nil {
+				return err
+			}
+			err = a.remove(c.Context(), ops.RemoveNode{Node: args[0], ConfirmOff: yes, Force: a.Force})
+			if err == nil && slices.ContainsFunc(state.Peers, func(n ops.Node) bool { return n.Name == args[0] }) {
+				a.Errorf("note: %s still has the cluster's key and configuration\n  remedy: run "+
+					"\"mainstay cluster disable\" there, and then \"mainstay cluster rekey\" here\n", args[0])
+			}
+			return err
 		},
 	}
 	c.Flags().BoolVarP(&yes, "yes", "y", false, "confirm that the node is powered off, if it has not been fenced")

@@ -82,7 +82,7 @@ func Run(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return err
 	}
-	if err := prepare(cfg); err != nil {
+	if err := cmp.Or(checkNotRetired(cfg), prepare(cfg)); err != nil {
 		return err
 	}
 	defer keepHosts(cfg, file.hosts)()
@@ -106,6 +106,7 @@ func Run(ctx context.Context, cfg Config) error {
 	loop, err := node.NewLoop(node.Setup{Group: outside.group(), ProcessGroups: libs.groups(), Remotes: links, Notes: noteFiles{filepath.Join(cfg.RunDir, "running"), cfg.Log}, Journal: newJournalFile(cfg, boot),
 		Self: self.ID, Conf: file.conf, ConfFile: file.path, Key: file.newest(), OldKeys: file.older(), Boot: boot, SameBoot: sameBoot, Version: likeness + cfg.Version,
 		Parallel: 2 * runtime.NumCPU(), UUID: node.NewUUID(m), Log: cfg.Log, Host: m, DiskTime: watch.FenceTime(), SBDTimeout: settings.Timeout, NoSBD: watch.InitialState().Unwatched, ToolDir: linkTools(cfg, file.conf), Secrets: c.secrets, Inside: inside(cfg, file.conf),
+		Removals:      openRemovals(cfg, c.queue.Add),
 		NewestVersion: versions.New(platform.Real{}, filepath.Join(cfg.StateDir, node.VersionsDir), cfg.Log).ReadNewest,
 		EndBoot:       func() { unmarkBoot(cfg) }, HoldsLocks: mayHoldLocks, BuiltIn: builtIn(file.conf, m).Carrier, Planner: background.NewPlanner(m, bg), Env: []string{"MAINSTAY_SOCKET=" + cfg.Socket}, Inherited: ReadAgentEnvironment(cfg.Log, settings.Devices), Elapsed: readMonotonicClock})
 	if err != nil {
@@ -141,7 +142,7 @@ func Run(ctx context.Context, cfg Config) error {
 	links.AwaitStops()
 	c.stop()
 	cfg.Log.Info("daemon stopped", "event", "end", "why", why)
-	return nil
+	return checkNotRetired(cfg)
 }
 
 // ownAddresses are those of the node's links, which an installed Corosync binds itself.

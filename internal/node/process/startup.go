@@ -82,7 +82,7 @@ func FailStart(ctx context.Context, log *slog.Logger, began time.Time, why error
 		case <-time.After(failurePace - time.Since(began)):
 		}
 	}
-	if errors.Is(why, fips.ErrForbidden) {
+	if errors.Is(why, fips.ErrForbidden) || failure.KindOf(why) == failure.NotConfigured {
 		return failure.Wrap(failure.Unavailable, why)
 	}
 	return failure.Newf(failure.Failed, "%v", why)
