@@ -391,8 +391,8 @@ func TestLook(t *testing.T) {
 	if got := b.ask("POST", "/v1/plans", ops.MakePlan{Command: []string{"mainstay", "resource", "stop", "db"}}, &p); got != 200 || p.Refused == "" {
 		t.Errorf("a plan may be looked at: %d %+v", got, p)
 	}
-	if got := b.ask("POST", "/v1/plans/"+p.ID+"/apply", struct{}{}, nil); got == 200 {
-		t.Error("the wall has stopped a service")
+	if got := b.ask("POST", "/v1/plans/"+p.ID+"/apply", struct{}{}, nil); got != 403 {
+		t.Errorf("a read-only session applied a plan: status %d, want 403", got)
 	}
 	if got := b.ask("POST", "/v1/cleanup", struct{}{}, nil); got != 403 {
 		t.Errorf("cleanup: %d, want 403", got)

@@ -114,6 +114,9 @@ func (s *server) apply(r *http.Request, u *user) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	if len(u.me.May) == 0 {
+		return nil, ops.Problemf(ops.Denied, "cannot apply the change: %s", u.me.Why)
+	}
 	if now.Refused != "" {
 		return nil, ops.Problemf(ops.NoQuorum, "cannot apply the change: %s", now.Refused)
 	}
