@@ -32,7 +32,7 @@ func enforceArguments(c *cobra.Command) {
 		}
 		return face.Failf(face.Usage, "%v\n  remedy: see \"%s --help\"", err, c.CommandPath())
 	}
-	for _, name := range []string{"node", "resource", "discard", "load"} {
+	for _, name := range []string{"node", "resource", "discard", "load", "address", "device", "directory"} {
 		if f := c.Flags().Lookup(name); f != nil && f.Value.Type() == "string" {
 			f.Value = &singleValue{Value: f.Value}
 		}
@@ -90,6 +90,7 @@ var flagRules = []flagRule{
 	{command: "plan", flag: "--wait", needs: "--apply"},
 	{command: "plan", flag: "--timeout", needs: "--apply"},
 	{command: "playground", flag: "--full", needs: "--scenario"},
+	{command: "resource create", flag: "--group", excludes: "--clone --promotable"},
 	{command: "restore", flag: "--verify", excludes: "--force --external --start --root --newest --unchanged --hold"},
 	{command: "restore", flag: "--hold", excludes: "--unchanged"},
 	{command: "restore", flag: "--start", excludes: "--root"},

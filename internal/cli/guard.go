@@ -17,6 +17,7 @@ import (
 var guarded = []string{
 	"resource start", "resource stop", "resource promote", "resource demote", "resource manage", "resource move", "resource ban",
 	"resource clear", "resource cleanup", "resource refresh",
+	"resource create", "resource protect", "resource set", "resource delete",
 	"node standby", "node online", "node ready", "node attribute",
 	"configure load", "configure edit", "configure lost", "site copy", "cluster stop", "fence",
 }
@@ -37,7 +38,7 @@ func eachGuarded(c *cobra.Command, do func(c *cobra.Command, alwaysAsks bool)) {
 func addYesFlags(root *cobra.Command) {
 	eachGuarded(root, func(c *cobra.Command, alwaysAsks bool) {
 		if !alwaysAsks {
-			c.Flags().BoolP("yes", "y", false, "do not ask for confirmation if a running resource would be left without a node")
+			c.Flags().BoolP("yes", "y", false, "do not ask for confirmation before a running resource is stopped")
 		}
 	})
 }

@@ -38,10 +38,10 @@ primitive power stonith:fence_dummy
 location power-only-n3 power rule -inf: #uname ne n3
 `
 
-// runGuarded runs a command line against guardedCluster, and reports whether it changed anything.
-func runGuarded(t *testing.T, line, input string, terminal bool) (code face.Code, stdout, stderr string, changed bool) {
+// serveRunning serves a configuration of n1 to n3 in which the scheduler's plans succeed at once.
+func serveRunning(t *testing.T, text string) (*fake.Cluster, *face.Env) {
 	t.Helper()
-	root, _, problems := crm.Load(guardedCluster, cib.Empty(), crm.Update)
+	root, _, problems := crm.Load(text, cib.Empty(), crm.Update)
 	if cib.HasErrors(problems) {
 		t.Fatal(problems)
 	}
@@ -52,7 +52,14 @@ func runGuarded(t *testing.T, line, input string, terminal bool) (code face.Code
 	settle := func(root *cib.Elem) *cib.Elem {
 		return forecast.Settle(sched.Input{CIB: root, Now: facetest.Now()}).CIB
 	}
-	c := fake.New(settle(root), "n1", "n2", "n3")
+	// A forecast records no digests, without which a changed parameter restarts nothing.
+	const start = ` operation="start"`
+	digest := ` op-digest="` + cib.Digest(cib.New("parameters")) + `"`
+	root, err := cib.ParseString(strings.ReplaceAll(settle(root).String(), start, start+digest))
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := fake.New(root, "n1", "n2", "n3")
 	c.Settle = settle
 	c.Unpack = func(root *cib.Elem) *status.Cluster { return sched.Unpack(sched.Input{CIB: root, Now: facetest.Now()}) }
 	c.Change(func(s *ops.State) {
@@ -60,10 +67,18 @@ func runGuarded(t *testing.T, line, input string, terminal bool) (code face.Code
 			s.Quorum.Voters = append(s.Quorum.Voters, ops.Voter{Node: n.ID, Votes: 1})
 		}
 	})
+	var out bytes.Buffer
+	return c, &face.Env{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &out, Now: facetest.Now,
+		Socket: fake.Serve(t, c), Getenv: func(string) string { return "" }}
+}
+
+// runGuarded runs a command line against guardedCluster, and reports whether it changed anything.
+func runGuarded(t *testing.T, line, input string, terminal bool) (code face.Code, stdout, stderr string, changed bool) {
+	t.Helper()
+	c, env := serveRunning(t, guardedCluster)
 	before := c.CIB()
 	var out, errs bytes.Buffer
-	env := &face.Env{Stdin: strings.NewReader(input), Stdout: &out, Stderr: &errs, Now: facetest.Now, Socket: fake.Serve(t, c),
-		Getenv: func(string) string { return "" }, Interactive: terminal}
+	env.Stdin, env.Stdout, env.Stderr, env.Interactive = strings.NewReader(input), &out, &errs, terminal
 	code = Run(t.Context(), env, strings.Fields(line))
 	return code, out.String(), errs.String(), !c.CIB().Equal(before)
 }

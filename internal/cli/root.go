@@ -44,10 +44,18 @@ func newRoot(s *session.Session) *cobra.Command {
 		Long: "Mainstay keeps the resources of a Linux cluster running when nodes, networks or\n" +
 			"applications fail. One program provides the node daemon, this command line, and\n" +
 			"the tools of Pacemaker and Corosync.",
-		Example: "  mainstay status --watch\n" +
-			"  mainstay configure load examples/controllers.crm\n" +
-			"  mainstay explain vip__public\n" +
-			"  mainstay playground rehearse",
+		Example: "  # From three blank nodes to a fenced service with notifications:\n" +
+			"  mainstay init          # on node1; prints a token\n" +
+			"  mainstay join TOKEN    # on node2\n" +
+			"  mainstay invite        # on node1; prints another token\n" +
+			"  mainstay join TOKEN    # on node3\n" +
+			resourcecmd.FenceExample + "\n" +
+			"  mainstay resource protect nginx --address 192.0.2.80 --wait\n" +
+			"  mainstay notify add mail ops@example.com --server mail.example.com\n" +
+			"  mainstay notify test\n\n" +
+			"  mainstay status --watch\n" +
+			"  mainstay explain nginx\n" +
+			"  mainstay playground demo",
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		Version:       s.Version,

@@ -17,6 +17,7 @@ import (
 var withoutWait = []string{
 	// These only read.
 	"status *", "doctor", "availability", "explain", "history *", "survival", "wait", "simulate", "rehearse", "version", "backup", "config check",
+	"resource show", "resource agents",
 	"resource list", "resource locate", "node list", "fence history", "site diff", "ticket", "ticket check", "ticket simulate",
 	"configure show", "configure diff", "configure validate", "configure versions *", "openstack plan", "openstack check",
 	"console ca", "console credentials", "console account list", "galera health", "witness status",

@@ -32,6 +32,7 @@ type replica struct {
 	root  *cib.Elem
 	state ops.State
 	asked []ops.Request
+	pause pause
 }
 
 // State implements apiserver.Cluster.
@@ -106,7 +107,8 @@ func (c *replica) edit(q ops.Edit) (ops.Edited, error) {
 		return ops.Edited{}, err
 	}
 	if !q.DryRun {
-		c.root, c.asked = a.After, append(c.asked, q)
+		c.root = c.stopBeforeDeletion(a.After)
+		c.asked = append(c.asked, q)
 	}
 	return ops.Edited{Version: cib.VersionOf(a.After).String(), Warning: a.Warning}, nil
 }

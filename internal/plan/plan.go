@@ -50,6 +50,7 @@ type Now struct {
 type Plan struct {
 	ops.Plan
 	asked []ops.Request
+	pause pause
 }
 
 // commands are what can be planned: what acts through the node alone.
@@ -127,7 +128,8 @@ func (m Maker) judge(out *Plan, c *replica, now Now, words []string, q ops.MakeP
 	if len(s.Up) == 0 && losesQuorum(c.state, s.Down) { // the votes of an absent node are not known
 		after = forecast.QuorumLoss()(after)
 	}
-	*out = Plan{Plan: insight.PlanFor(now.CIB, after, c.now, pace, foresee(after, c.now)...), asked: asked}
+	plans := slices.Concat(c.pause.plans, foresee(after, c.now))
+	*out = Plan{Plan: insight.PlanFor(now.CIB, after, c.now, pace, plans...), asked: asked, pause: c.pause}
 	out.cut(cut)
 	out.Said, out.Command = said, Line(words)
 	if q.Text != "" {
@@ -287,7 +289,12 @@ func (p *Plan) Apply(ctx context.Context, node *client.Client) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("invalid CIB version in the plan: %w", err)
 	}
-	for _, r := range p.asked {
+	for i, r := range p.asked {
+		if p.pause.resources != nil && i == p.pause.request {
+			if base, err = p.pause.await(ctx, node, base); err != nil {
+				return "", err
+			}
+		}
 		switch q := r.(type) {
 		case ops.Edit:
 			q.Base = &base

@@ -170,6 +170,7 @@ func prepareStack(t *testing.T, g *rig, node string) {
 	g.put(t, node, "/usr/lib/ocf/resource.d/test/worker", workerAgent)
 	g.put(t, node, "/etc/systemd/system/app.service",
 		strings.Replace(reloadingUnit, "/bin/sleep", "/usr/local/bin/ordeal-app", 1))
+	g.put(t, node, "/etc/systemd/system/spare.service", "[Service]\nExecStart=/bin/sleep infinity\n")
 	g.sh(t, node, "chmod +x /usr/lib/ocf/resource.d/test/worker && cd /usr/local/bin && "+
 		"ln -s /bin/sleep ordeal-app && ln -s /bin/sleep ordeal-worker")
 }

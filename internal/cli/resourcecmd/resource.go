@@ -22,7 +22,9 @@ import (
 
 // resourceCommand is "mainstay resource …".
 func (a *app) resourceCommand() *cobra.Command {
-	return command.Family(command.GroupManage, "resource", "Start, stop, move and clean up resources",
+	return command.Family(command.GroupManage, "resource",
+		"Create, change, start, stop and move resources and fence devices",
+		a.createCommand(), a.protectCommand(), a.showCommand(), a.setCommand(), a.deleteCommand(), a.agentsCommand(),
 		a.metaCommand("start", "Start resources (target-role=Started)", "target-role", "Started"),
 		a.metaCommand("stop", "Stop resources and keep them stopped (target-role=Stopped)", "target-role", "Stopped"),
 		a.metaCommand("promote", "Allow promotable clones to be promoted (target-role=Promoted)", "target-role", "Promoted"),

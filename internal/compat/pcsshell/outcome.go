@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"mainstay/agent"
 	"mainstay/cib"
 	"mainstay/internal/compat/crmsimulate"
 	"mainstay/internal/face"
@@ -82,16 +81,4 @@ func (s *shell) checkOutcome(w *pcs.Wait) error {
 		}
 	}
 	return nil
-}
-
-// remoteMetadata describes the connection to a remote node. The daemon implements it, so no
-// agent needs to be installed.
-func remoteMetadata() *agent.Metadata {
-	m := &agent.Metadata{Name: "remote", API: "1.1", Short: "Connection to a remote node",
-		Parameters: []agent.Parameter{{Name: "server", UniqueGroup: "address"}, {Name: "port", UniqueGroup: "address"}, {Name: "reconnect_interval"}},
-		Actions:    []agent.Action{{Name: "monitor", Interval: time.Minute, Timeout: 30 * time.Second}}}
-	for _, name := range []string{"start", "stop", "reload", "migrate_to", "migrate_from"} {
-		m.Actions = append(m.Actions, agent.Action{Name: name, Timeout: time.Minute})
-	}
-	return m
 }

@@ -116,44 +116,14 @@ func (s *shell) CIB() (*cib.Elem, error) {
 
 // Metadata implements pcs.Cluster.
 func (s *shell) Metadata(n agent.Name) (*agent.Metadata, error) {
-	if m := s.Catalog().Metadata(n); m != nil {
-		return m, nil
-	}
-	if n == (agent.Name{Class: "ocf", Provider: "pacemaker", Type: "remote"}) {
-		return remoteMetadata(), nil
-	}
 	near, installed := s.Catalog().Find(n)
-	if installed && (n.Class == "systemd" || n.Class == "lsb" || n.Class == "service") {
-		return standardOps(n), nil
+	if m := s.Catalog().Describe(n); m != nil && installed {
+		return m, nil
 	}
 	if hint := n.InstallHint(); hint != "" && !installed && near == "" {
 		return nil, errors.New(hint)
 	}
 	return nil, fmt.Errorf("crm_resource: Metadata query for %s failed: No such device or address, Error performing operation: No such object", n)
-}
-
-// standardOps are the operations of agents that describe none, with the times that
-// Pacemaker's tools tell of them.
-func standardOps(n agent.Name) *agent.Metadata {
-	m := &agent.Metadata{Name: n.Type, Short: n.Type}
-	limit := 15 * time.Second
-	if n.Class == "systemd" {
-		limit = 100 * time.Second
-	}
-	for _, name := range []string{"start", "stop", "monitor", "force-reload", "restart"} {
-		if n.Class == "systemd" && (name == "force-reload" || name == "restart") {
-			continue
-		}
-		a := agent.Action{Name: name, Timeout: limit}
-		switch {
-		case name == "monitor" && n.Class == "systemd":
-			a.Interval = time.Minute
-		case name == "monitor":
-			a.Interval = 15 * time.Second
-		}
-		m.Actions = append(m.Actions, a)
-	}
-	return m
 }
 
 // Agents implements pcs.Cluster.
