@@ -64,11 +64,13 @@ func TestQueriesPrintJSON(t *testing.T) {
 		"node list": `"name": "n2"`, "node attribute n2": `"master-db": "10"`, "node attribute n2 master-db": `"10"`,
 		"history": `"number": 6`, "history 6": `"number": 6`, "history --at 6": `"nodes"`, "history diff 6": `"moved"`,
 		"history users": "[]", "fence history": "[]", "configure lost": "[]", "configure owners": "[",
-		"cluster tolerance": `"seconds"`, "plan --node-down n1": `"outages"`, "rehearse FILE --list --nodes a,b": `"scenario"`,
-		"configure show": `"element": "configuration"`, "configure show fs": `"id": "fs"`,
+		"cluster tolerance": `"seconds"`, "plan --node-down n1": `"outages"`,
+		"rehearse FILE --list --nodes a,b": `"scenario"`,
+		"configure show":                   `"element": "configuration"`, "configure show fs": `"id": "fs"`,
 		"configure diff FILE --redact --missing-agents": "******", "configure validate FILE": `"valid": false`,
 		"configure versions diff live": "[]", "configure versions show live": `"resources"`,
-		"config check FILE": `"valid": false`, "openstack check FILE": `"problems"`, "site diff FILE": `"object": "new"`,
+		"config check FILE": `"valid": false`, "openstack check FILE": `"problems"`,
+		"site diff FILE": `"object": "new"`,
 	} {
 		var out, errs bytes.Buffer
 		env.Stdout, env.Stderr = &out, &errs

@@ -34,7 +34,7 @@ func (l *Loop) recordRemovals(next *conf.Config) {
 		return
 	}
 	for _, n := range next.Nodes {
-		isListed := func(address string) bool { return address != "" && slices.Contains(LinkAddresses(next, n), address) }
+		isListed := func(a string) bool { return a != "" && slices.Contains(LinkAddresses(next, n), a) }
 		list = slices.DeleteFunc(list, func(p wire.Peer) bool { return slices.ContainsFunc(p.Addrs, isListed) })
 	}
 	l.setup.Removals.Save(list[max(0, len(list)-maxRemoved):])

@@ -36,7 +36,7 @@ type Config struct {
 
 	// Removed are former peers, which are told so while HasQuorum returns true; see removed.go.
 	Removed   []Peer
-	HasQuorum func() bool
+	HasQuorum func() bool `json:"-"`
 
 	// Boot names this boot of the machine. If it is empty, peers take every start for a restart.
 	Boot string

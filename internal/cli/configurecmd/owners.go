@@ -45,7 +45,8 @@ func (a *app) listOwners(root *cib.Elem) error {
 	var list []command.Object
 	for _, i := range ownership.List(root) {
 		if i.Kind != ownership.Intent && i.Kind != ownership.Derived && !i.IsMark() {
-			list = append(list, command.Object{"kind": fmt.Sprint(i.Kind), "section": i.Section, "name": i.Key.String()})
+			list = append(list, command.Object{"kind": fmt.Sprint(i.Kind), "section": i.Section,
+				"name": i.Key.String()})
 		}
 	}
 	if a.JSON {

@@ -84,7 +84,8 @@ func convertAgent(n agent.Name, m *agent.Metadata, shown []agent.Parameter) comm
 	var parameters, actions []command.Object
 	for _, p := range shown {
 		parameters = append(parameters, command.Object{"name": p.Name, "type": cmp.Or(p.Type, "string"),
-			"required": p.Required, "default": p.Default, "options": p.Options, "summary": p.Short, "description": p.Long})
+			"required": p.Required, "default": p.Default, "options": p.Options,
+			"summary": p.Short, "description": p.Long})
 	}
 	for _, x := range m.Actions {
 		actions = append(actions, command.Object{"name": x.Name, "role": x.Role,

@@ -183,7 +183,8 @@ func (a *app) reportDone(verb string, ids []string) {
 func (a *app) setCommand() *cobra.Command {
 	var o defineOptions
 	c := &cobra.Command{
-		Use: "set RESOURCE [PARAMETER=VALUE...]", Short: "Change a resource's parameters, meta-attributes or operations",
+		Use:   "set RESOURCE [PARAMETER=VALUE...]",
+		Short: "Change a resource's parameters, meta-attributes or operations",
 		Long: "Change the given settings, and keep all others. An empty value removes a\n" +
 			"setting. A changed parameter usually restarts the resource and its dependents.",
 		Example: "  mainstay resource set vip ip=192.0.2.81 nic=\n" +

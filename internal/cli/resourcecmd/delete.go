@@ -91,8 +91,9 @@ func (a *app) stopForDeletion(ctx context.Context, d *resources.Deletion) error 
 	}
 	ctx, stop := signal.NotifyContext(ctx, os.Interrupt) // to say what is left to do
 	defer stop()
+	// The user has been warned, and the guard would take these stops for lasting ones.
 	unguarded := *a.Env
-	unguarded.Approve = nil                                                       // the user has been warned, and the guard would take these stops for lasting ones
+	unguarded.Approve = nil
 	if err := unguarded.Carry(ctx, a.Seen, d.Stop); err != nil || a.Node != nil { // a plan waits when it is applied
 		return err
 	}

@@ -60,5 +60,6 @@ func (*checkRecorder) NoHandler() {}
 func (r *checkRecorder) Ran(x tickets.Ran) {
 	c := &r.checks[len(r.checks)-1]
 	c.Programs = append(c.Programs,
-		command.Object{"program": x.Program, "error": formatError(x.Err), "seconds": x.Took.Seconds(), "output": x.Said})
+		command.Object{"program": x.Program, "error": formatError(x.Err), "seconds": x.Took.Seconds(),
+			"output": x.Said})
 }

@@ -103,10 +103,9 @@ func Run(ctx context.Context, cfg Config) error {
 	}
 	c, libs := newCluster(m, cfg, file.conf, self), newLibraries(cfg, file.conf, self.ID, m)
 	outside, links, bg := c.outside, c.links, c.background
-	loop, err := node.NewLoop(node.Setup{Group: outside.group(), ProcessGroups: libs.groups(), Remotes: links, Notes: noteFiles{filepath.Join(cfg.RunDir, "running"), cfg.Log}, Journal: newJournalFile(cfg, boot),
+	loop, err := node.NewLoop(node.Setup{Group: outside.group(), ProcessGroups: libs.groups(), Remotes: links, Notes: noteFiles{filepath.Join(cfg.RunDir, "running"), cfg.Log}, Journal: newJournalFile(cfg, boot), Removals: openRemovals(cfg, c.queue.Add),
 		Self: self.ID, Conf: file.conf, ConfFile: file.path, Key: file.newest(), OldKeys: file.older(), Boot: boot, SameBoot: sameBoot, Version: likeness + cfg.Version,
 		Parallel: 2 * runtime.NumCPU(), UUID: node.NewUUID(m), Log: cfg.Log, Host: m, DiskTime: watch.FenceTime(), SBDTimeout: settings.Timeout, NoSBD: watch.InitialState().Unwatched, ToolDir: linkTools(cfg, file.conf), Secrets: c.secrets, Inside: inside(cfg, file.conf),
-		Removals:      openRemovals(cfg, c.queue.Add),
 		NewestVersion: versions.New(platform.Real{}, filepath.Join(cfg.StateDir, node.VersionsDir), cfg.Log).ReadNewest,
 		EndBoot:       func() { unmarkBoot(cfg) }, HoldsLocks: mayHoldLocks, BuiltIn: builtIn(file.conf, m).Carrier, Planner: background.NewPlanner(m, bg), Env: []string{"MAINSTAY_SOCKET=" + cfg.Socket}, Inherited: ReadAgentEnvironment(cfg.Log, settings.Devices), Elapsed: readMonotonicClock})
 	if err != nil {

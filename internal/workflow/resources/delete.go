@@ -42,7 +42,8 @@ func PrepareDeletion(root *cib.Elem, ids []string, now time.Time, offline bool) 
 			return nil, err
 		}
 		if bundle := intent.Parent(p); bundle != nil && bundle.Elem.Name() == "bundle" {
-			return nil, failure.Newf(failure.Usage, "%s is part of a bundle", id).WithRemedy("delete %s", bundle.Elem.ID())
+			return nil, failure.Newf(failure.Usage, "%s is part of a bundle", id).
+				WithRemedy("delete %s", bundle.Elem.ID())
 		}
 	}
 	after := pcs.WithoutResources(root, ids)
@@ -134,9 +135,11 @@ func (d *Deletion) prepareStop(root *cib.Elem, ids []string, now time.Time) (err
 		return fmt.Errorf("cannot plan the stop of %s: %w", strings.Join(ids, ", "), err)
 	}
 	if left := ListActive(outcome.CIB, d.Resources, now); len(left) > 0 {
-		return failure.Newf(failure.Unsafe, "the cluster cannot stop %s, so nothing was deleted", strings.Join(left, ", ")).
+		return failure.Newf(failure.Unsafe, "the cluster cannot stop %s, so nothing was deleted",
+			strings.Join(left, ", ")).
 			WithRemedy("look in \"mainstay status\" at it and its dependents: end maintenance mode, " +
-				"run \"mainstay resource manage\" if one is unmanaged, or \"mainstay resource cleanup\" if a stop failed")
+				"run \"mainstay resource manage\" if one is unmanaged, " +
+				"or \"mainstay resource cleanup\" if a stop failed")
 	}
 	if stopped := ListInterrupted(outcome); len(stopped) > 0 {
 		d.warn("this stops %s", strings.Join(stopped, ", "))

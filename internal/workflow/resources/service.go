@@ -50,7 +50,8 @@ func Protect(root *cib.Elem, s Service, describe func(agent.Name) *agent.Metadat
 		agent  agent.Name
 		params []string
 	}{
-		{"-fs", heartbeat("Filesystem"), []string{"device=" + s.Device, "directory=" + s.Directory, "fstype=" + s.FSType}},
+		{"-fs", heartbeat("Filesystem"),
+			[]string{"device=" + s.Device, "directory=" + s.Directory, "fstype=" + s.FSType}},
 		{"-ip", heartbeat("IPaddr2"), []string{"ip=" + ip, "cidr_netmask=" + bits, "nic=" + s.Interface}},
 		{"-unit", s.Agent(), nil},
 	}

@@ -13,7 +13,6 @@ import (
 	"mainstay/intent"
 	"mainstay/internal/api/failure"
 	"mainstay/internal/text/redact"
-	"mainstay/internal/workflow/change"
 )
 
 // storedSecret is the value of a parameter whose real value is kept outside the CIB.
@@ -135,17 +134,13 @@ func setPairs(root *cib.Elem, id string, kind intent.Kind, pairs []cib.Attr) (_ 
 		case exists && (!unique || p.Elem.ChildID(string(kind), old.SetID).Child("rule") != nil):
 			return nil, needEditor(id, "%s of %s has several values, or depends on a rule", pair.Name, id)
 		case old.Value == storedSecret && pair.Value != storedSecret:
-			return nil, failure.Newf(failure.Unsafe, "%s of %s is a secret that is kept outside the CIB", pair.Name, id).
+			return nil, failure.Newf(failure.Unsafe, "%s of %s is a secret outside the CIB", pair.Name, id).
 				WithRemedy("use \"cibsecret set %s %s VALUE\" or \"cibsecret delete %[1]s %[2]s\"", id, pair.Name)
 		case pair.Value == "" && !exists:
 			return nil, failure.Newf(failure.NotFound, "%s does not set %s", id, pair.Name).
 				WithRemedy("see its settings with \"mainstay resource show %s\"", id)
 		case pair.Value == "":
 			edit, _ = holder.Unset(pair.Name)
-		case kind == intent.Meta && (pair.Name == "target-role" || pair.Name == "is-managed"):
-			if edit.Edits, err = change.SetMeta(root, []string{id}, pair.Name, pair.Value); err != nil {
-				return nil, err
-			}
 		}
 		if root, err = cib.Apply(root, edit.Edits); err != nil {
 			return nil, err
