@@ -98,8 +98,9 @@ type hello struct {
 	duplicate bool   // it is refused because another machine is known to be running as the receiver
 
 	// See removed.go.
-	takesNotices bool // the sender understands removed
-	removed      bool // the receiver was removed from the cluster; only echo is valid
+	takesNotices bool            // the sender understands removed
+	removed      bool            // the receiver was removed from the cluster; echo is valid too
+	removedIDs   []member.NodeID // with removed: all nodes that the sender has removed
 }
 
 func (h hello) append(b []byte) []byte {
@@ -110,8 +111,15 @@ func (h hello) append(b []byte) []byte {
 	b = appendKeys(b, h.keys)
 	b = binary.BigEndian.AppendUint64(b, h.boot)
 	b = binary.BigEndian.AppendUint64(b, h.refused)
-	return append(b, flag(h.restarted)|flag(h.duplicate)<<1|flag(h.excluded)<<2|
+	b = append(b, flag(h.restarted)|flag(h.duplicate)<<1|flag(h.excluded)<<2|
 		flag(h.takesNotices)<<3|flag(h.removed)<<4)
+	if h.removed {
+		b = append(b, byte(len(h.removedIDs)))
+		for _, id := range h.removedIDs {
+			b = binary.BigEndian.AppendUint32(b, uint32(id))
+		}
+	}
+	return b
 }
 
 func readHello(b []byte) (h hello, ok bool) {
@@ -124,6 +132,11 @@ func readHello(b []byte) (h hello, ok bool) {
 	flags := r.u8()
 	h.restarted, h.duplicate, h.excluded = flags&1 != 0, flags&2 != 0, flags&4 != 0
 	h.takesNotices, h.removed = flags&8 != 0, flags&16 != 0
+	if h.removed {
+		for range r.u8() {
+			h.removedIDs = append(h.removedIDs, member.NodeID(r.u32()))
+		}
+	}
 	return h, ok
 }
 

@@ -10,7 +10,7 @@ import (
 // member has yet to learn of.
 //
 // A member may also have missed that the node was added again. The node therefore believes notices only
-// if they persist, and come from more peers than accept it.
+// if they persist, and come from more peers than accept it. Peers that were removed too do not count.
 const (
 	// noticeTime is how long a peer must repeat its notice.
 	noticeTime = 3 * time.Second
@@ -57,7 +57,11 @@ func (m *Mux) tellRemoved(link int, addr string, h header, data []byte) bool {
 	told := m.removals.told[addr]
 	if m.now-told.last >= replyPeriod {
 		if m.extend(told); m.cfg.HasQuorum() {
-			m.emit(Transmit{link, addr, m.sealHello(h.from, k, hello{echo: in.challenge, removed: true})})
+			notice := hello{echo: in.challenge, removed: true}
+			for _, p := range m.cfg.Removed {
+				notice.removedIDs = append(notice.removedIDs, p.ID)
+			}
+			m.emit(Transmit{link, addr, m.sealHello(h.from, k, notice)})
 		}
 	}
 	return m.now-told.first < retirementTime
@@ -72,7 +76,7 @@ func (m *Mux) onNotice(p *peer, in hello) {
 	m.extend(&p.notices)
 	balance := 0
 	for _, q := range m.peers {
-		if q.heard {
+		if q.heard && !slices.Contains(in.removedIDs, q.id) {
 			balance--
 		} else if m.recently(q.notices.last) && q.notices.last-q.notices.first >= noticeTime {
 			balance++

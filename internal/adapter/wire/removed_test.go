@@ -43,3 +43,14 @@ func TestRemovedNodeIsTold(t *testing.T) {
 		})
 	}
 }
+
+func TestRemovedNodesDoNotVouchForEachOther(t *testing.T) {
+	l := newLab(t, 1, 3, 1, func(cfg *Config) {
+		if cfg.Self == 1 {
+			cfg.Peers, cfg.Removed, cfg.HasQuorum = cfg.Peers[:1], cfg.Peers[1:], func() bool { return true }
+		}
+	})
+	l.run(5 * time.Second)
+	l.want(2, "removed", 1)
+	l.want(3, "removed", 1)
+}
