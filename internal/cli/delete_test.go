@@ -75,3 +75,12 @@ acl_target bob blind
 	env.User = "ann"
 	expectLine(t, env, "resource set web --meta target-role=Stopped", face.OK)
 }
+
+func TestServicesKeepTheirFileSystem(t *testing.T) {
+	_, env := serveRunning(t, guardedCluster+`primitive data ocf:heartbeat:Filesystem params directory=/srv/data
+order data-first Mandatory: data free
+order free-first Mandatory: free web
+`)
+	expectLine(t, env, "resource delete free", face.Unsafe, "without the data in data")
+	expectLine(t, env, "resource set data directory=/proc", face.BadData, "already mounted on /proc")
+}

@@ -239,6 +239,9 @@ func (a *app) validate(ctx context.Context, name string, after *cib.Elem, o defi
 		}
 	}
 	ch := &change.Change{After: after, Problems: resources.FindConflicts(a.Seen, after, nodes)}
+	if a.CIBFile() == "" && !a.Sealed {
+		ch.Problems = append(ch.Problems, resources.FindForeignMounts(a.Seen, after)...)
+	}
 	for _, p := range plan.InvalidAddresses(a.Seen, after) {
 		ch.Problems = append(ch.Problems, cib.Problem{ID: p.ID, Severity: cib.Error, Msg: p.Text})
 	}

@@ -89,19 +89,19 @@ func (d *Deletion) warn(format string, args ...any) {
 
 // checkDependents keeps a service from restarting on the empty directory below its file system.
 func (d *Deletion) checkDependents(before, after *resolve.Config) error {
-	prerequisites := before.Prerequisites()
+	old, remaining := before.Prerequisites(), after.Prerequisites()
 	for _, r := range after.Resources() {
-		var lost []string
-		for queue := []string{r.ID}; len(queue) > 0 && r.Elem().Name() == "primitive"; queue = queue[1:] {
-			for _, needed := range prerequisites(queue[0]) {
-				if after.Resource(needed.ID) != nil || slices.Contains(lost, needed.ID) {
-					continue
-				}
-				if needed.Elem().Get("type") == "Filesystem" && !r.Disabled() {
-					return failure.Newf(failure.Unsafe, "%s would start again without the data in %s", r.ID, needed.ID).
-						WithRemedy("delete them together, or first run \"mainstay resource stop %s\"", r.ID)
-				}
-				lost, queue = append(lost, needed.ID), append(queue, needed.ID)
+		if kind := r.Elem().Name(); kind != "primitive" && kind != "bundle" {
+			continue
+		}
+		kept := listPrerequisites(remaining, r.ID)
+		lost := slices.DeleteFunc(listPrerequisites(old, r.ID), func(id string) bool {
+			return slices.Contains(kept, id)
+		})
+		for _, id := range lost {
+			if before.Resource(id).Elem().Get("type") == "Filesystem" && !r.Disabled() {
+				return failure.Newf(failure.Unsafe, "%s would start again without the data in %s", r.ID, id).
+					WithRemedy("delete them together, or first run \"mainstay resource stop %s\"", r.ID)
 			}
 		}
 		if len(lost) > 0 {
@@ -109,6 +109,19 @@ func (d *Deletion) checkDependents(before, after *resolve.Config) error {
 		}
 	}
 	return nil
+}
+
+// listPrerequisites follows direct dependencies to their end.
+func listPrerequisites(direct func(id string) []*resolve.Resource, id string) []string {
+	all := []string{id}
+	for i := 0; i < len(all); i++ {
+		for _, needed := range direct(all[i]) {
+			if !slices.Contains(all, needed.ID) {
+				all = append(all, needed.ID)
+			}
+		}
+	}
+	return all[1:]
 }
 
 func (d *Deletion) warnOfLeftovers(before, after *resolve.Config) {
