@@ -78,6 +78,8 @@ type Cmd struct {
 	Timeout time.Duration // 0: none; afterwards the process group is killed
 	Whole   bool          // all that it prints is wanted, not the end alone
 	Fresh   bool          // it measures time from its start, so no preloaded process may stand in for it
+	// Examine asks for Exited.Evidence after a timeout, and after any failure of a unit.
+	Examine bool
 	// Secrets are values in Env and Stdin that must not be logged.
 	Secrets []string
 	// About names what the command is about, for Stirred.
@@ -217,6 +219,8 @@ type (
 		Stdout   []byte // at most 64 KiB, the end of it
 		Stderr   []byte // at most 64 KiB, the end of it
 		Took     time.Duration
-		Secrets  []string // those of the prepared command
+		Secrets  []string  // those of the prepared command
+		Canceled bool      // Proc.Kill was called
+		Evidence *Evidence // see Cmd.Examine
 	}
 )

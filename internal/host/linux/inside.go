@@ -30,6 +30,9 @@ func (p *procs) inside(tag host.Tag, x *process, c host.Cmd) {
 		p.command(tag, x, c)
 		return
 	}
+	if e.TimedOut {
+		e.Evidence = p.examineHost(c)
+	}
 	e.Tag = tag
 	p.finish(tag, e)
 }

@@ -29,6 +29,9 @@ type procs struct {
 	reads  pathCalls // see prefetch
 	stuck  sync.Map  // resource to chan struct{}; see callBuiltIn
 
+	snapshots *snapshotter
+	unitLog   *unitLog
+
 	runs    *runs         // nil: no agent is supervised
 	agents  agentRecords  // nil if runs is
 	spawned func(pid int) // nil, except in a supervisor
@@ -42,11 +45,15 @@ type process struct {
 	killed  bool
 	expired bool
 	cancel  func() // of a unit's action
+
+	canceled bool // by the loop
 }
 
 func newProcs(put func(host.Completion), grace time.Duration, u *units) *procs {
 	score, _ := os.ReadFile("/proc/self/oom_score_adj") // without it nobody is spared
-	return &procs{put: put, grace: grace, units: u, forks: newForks(), spared: bytes.HasPrefix(score, []byte("-")), run: map[host.Tag]*process{}}
+	f := newForks()
+	return &procs{put: put, grace: grace, units: u, forks: f, spared: bytes.HasPrefix(score, []byte("-")),
+		run: map[host.Tag]*process{}, snapshots: newSnapshotter(), unitLog: newUnitLog(f)}
 }
 
 func (p *procs) start(tag host.Tag, c host.Cmd) {
@@ -92,7 +99,8 @@ func (p *procs) command(tag host.Tag, x *process, c host.Cmd) {
 		}
 	}
 	if _, read := p.reads.call(c.Path, cmp.Or(c.Timeout, time.Minute), prefetch); !read {
-		p.finish(tag, host.Exited{Tag: tag, Code: -1, Signal: int(syscall.SIGKILL), TimedOut: true, Took: time.Since(began)})
+		p.finish(tag, host.Exited{Tag: tag, Code: -1, Signal: int(syscall.SIGKILL), TimedOut: true, Took: time.Since(began),
+			Evidence: p.examineHost(c, "the processes: the agent could not be read from "+c.Path)})
 		return
 	}
 	k, err := p.spawn(x, c)
@@ -103,11 +111,20 @@ func (p *procs) command(tag host.Tag, x *process, c host.Cmd) {
 	if p.isSupervisor() {
 		p.spawned(k.pid)
 	}
+	examine := sync.OnceValue(func() *host.Evidence {
+		if !c.Examine {
+			return nil
+		}
+		return p.snapshots.takeOfGroup(k.pid)
+	})
 	var once sync.Once
 	report := func(e host.Exited) {
 		once.Do(func() {
 			e.Tag, e.Secrets = tag, c.Secrets
 			e.Stdout, e.Stderr, e.Took = k.out.finish(), k.errs.finish(), time.Since(began)
+			if e.TimedOut {
+				e.Evidence = examine()
+			}
 			p.finish(tag, e)
 		})
 	}
@@ -119,7 +136,7 @@ func (p *procs) command(tag host.Tag, x *process, c host.Cmd) {
 			report(host.Exited{Code: -1, Signal: int(syscall.SIGKILL), TimedOut: true})
 		})
 		defer stuck.Stop()
-		late := time.AfterFunc(c.Timeout, func() { p.expire(x) })
+		late := time.AfterFunc(c.Timeout, func() { p.expire(x, examine) })
 		defer late.Stop()
 	}
 	e := p.wait(x)
@@ -130,6 +147,7 @@ func (p *procs) command(tag host.Tag, x *process, c host.Cmd) {
 // finish reports the end.
 func (p *procs) finish(tag host.Tag, e host.Exited) {
 	p.mu.Lock()
+	e.Canceled = p.run[tag] != nil && p.run[tag].canceled
 	delete(p.run, tag)
 	p.mu.Unlock()
 	p.put(e)
@@ -268,16 +286,22 @@ func reap(pid int) (ws syscall.WaitStatus, err error) {
 	}
 }
 
-// expire asks a program that took too long to end, and a little later ends it.
-func (p *procs) expire(x *process) {
+// expire examines a program that took too long, asks it to end, and a little later ends it.
+func (p *procs) expire(x *process, examine func() *host.Evidence) {
 	p.mu.Lock()
-	defer p.mu.Unlock()
-	if x.pid == 0 {
+	running := x.pid != 0
+	x.expired = running
+	p.mu.Unlock()
+	if !running {
 		return
 	}
-	x.expired = true
-	_ = syscall.Kill(-x.pid, syscall.SIGTERM)
-	time.AfterFunc(p.grace, func() { p.end(x) })
+	examine()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if x.pid != 0 {
+		_ = syscall.Kill(-x.pid, syscall.SIGTERM)
+		time.AfterFunc(p.grace, func() { p.end(x) })
+	}
 }
 
 // end ends a program and its group.
@@ -296,6 +320,9 @@ func (p *procs) end(x *process) {
 func (p *procs) kill(tag host.Tag) {
 	p.mu.Lock()
 	x := p.run[tag]
+	if x != nil {
+		x.canceled = true
+	}
 	p.mu.Unlock()
 	if x != nil {
 		p.end(x)

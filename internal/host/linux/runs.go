@@ -48,10 +48,14 @@ type storedResult struct {
 	Error          string
 	Stdout, Stderr []byte
 	Took           time.Duration
+	Evidence       *host.Evidence `json:",omitempty"`
 }
 
 // storedOutput is how much of the end of each output a record keeps. Records occupy memory.
 const storedOutput = 16 << 10
+
+// storedEvidence limits the encoded evidence, so that a result fits into the space reserved for it.
+const storedEvidence = 16 << 10
 
 func storedResultOf(e host.Exited) *storedResult {
 	end := func(b []byte) []byte { return b[max(0, len(b)-storedOutput):] }
@@ -59,11 +63,26 @@ func storedResultOf(e host.Exited) *storedResult {
 	if e.Err != nil {
 		r.Error = e.Err.Error()
 	}
+	if e.Evidence != nil {
+		r.Evidence = fitEvidence(*e.Evidence)
+	}
 	return r
 }
 
+func fitEvidence(e host.Evidence) *host.Evidence {
+	shortened := append(e.Missing, "the end of the process tree")
+	for len(e.Processes) > 0 {
+		if text, _ := json.Marshal(e); len(text) <= storedEvidence { // strings always encode
+			break
+		}
+		e.Processes, e.Missing = e.Processes[:len(e.Processes)-1], shortened
+	}
+	return &e
+}
+
 func (r *storedResult) exited() host.Exited {
-	e := host.Exited{Code: r.Code, Signal: r.Signal, TimedOut: r.TimedOut, Stdout: r.Stdout, Stderr: r.Stderr, Took: r.Took}
+	e := host.Exited{Code: r.Code, Signal: r.Signal, TimedOut: r.TimedOut, Stdout: r.Stdout, Stderr: r.Stderr, Took: r.Took,
+		Evidence: r.Evidence}
 	if r.Error != "" {
 		e.Err = errors.New(r.Error)
 	}
@@ -113,7 +132,8 @@ func (r *runs) create(c host.Cmd) (*os.File, error) {
 		return nil, err
 	}
 	// With the space reserved, a file system that fills up later cannot lose the result.
-	if err = unix.Fallocate(int(f.Fd()), unix.FALLOC_FL_KEEP_SIZE, 0, 3*storedOutput); errors.Is(err, unix.EOPNOTSUPP) {
+	err = unix.Fallocate(int(f.Fd()), unix.FALLOC_FL_KEEP_SIZE, 0, 3*storedOutput+storedEvidence)
+	if errors.Is(err, unix.EOPNOTSUPP) {
 		err = nil
 	}
 	if err = errors.Join(err, unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB), json.NewEncoder(f).Encode(runEvent{ID: c.RunID})); err != nil {

@@ -29,6 +29,7 @@ type supervision struct {
 	Stdin     []byte
 	Timeout   time.Duration
 	Grace     time.Duration
+	Examine   bool
 }
 
 func convertAll[To, From ~string | ~[]byte](list []From) []To {
@@ -64,7 +65,8 @@ func supervise() error {
 	p := newProcs(func(c host.Completion) { result = c.(host.Exited) }, s.Grace, nil)
 	// The daemon has reserved the space for this line.
 	p.spawned = func(pid int) { _ = lines.Encode(runEvent{PID: pid, Process: identifyProcess(pid)}) }
-	p.command(0, &process{}, host.Cmd{Path: s.Path, Args: convertAll[string](s.Args), Env: convertAll[string](s.Env), Stdin: s.Stdin, Timeout: s.Timeout})
+	p.command(0, &process{}, host.Cmd{Path: s.Path, Args: convertAll[string](s.Args), Env: convertAll[string](s.Env),
+		Stdin: s.Stdin, Timeout: s.Timeout, Examine: s.Examine})
 	if err := lines.Encode(runEvent{Result: storedResultOf(result)}); err != nil {
 		return fmt.Errorf("record the result of %s: %w", s.Path, err)
 	}
@@ -73,7 +75,8 @@ func supervise() error {
 
 // startSupervisor starts the supervisor of a command, and returns its process ID.
 func (p *procs) startSupervisor(c host.Cmd, record *os.File) (pid int, err error) {
-	text, err := json.Marshal(supervision{c.Path, convertAll[[]byte](c.Args), convertAll[[]byte](c.Env), c.Stdin, c.Timeout, p.grace})
+	text, err := json.Marshal(supervision{c.Path, convertAll[[]byte](c.Args), convertAll[[]byte](c.Env), c.Stdin,
+		c.Timeout, p.grace, c.Examine})
 	if err != nil {
 		return 0, err
 	}

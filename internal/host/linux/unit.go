@@ -45,6 +45,10 @@ func (p *procs) unit(tag host.Tag, x *process, c host.Cmd) {
 		}
 		return e
 	})
+	foundStopped := c.UnitAction == "status" && e.Code == unitNotActive
+	if c.Examine && e.Code > 0 && e.Code != unitNotThere && !foundStopped {
+		e.Evidence = p.examineUnit(c, e)
+	}
 	e.Tag = tag
 	p.finish(tag, e)
 }
