@@ -101,6 +101,8 @@ type Explanation struct {
 	Closed   string          `json:"closed" doc:"the requested node, if no single change would allow the resource there; otherwise empty"`
 	Notes    []Remark        `json:"notes" doc:"parts of the configuration that the scheduler ignored"`
 	Parts    []Explanation   `json:"parts" doc:"group members or clone instances"`
+
+	Failures []FailureRecord `json:"failures,omitempty" doc:"set only by the command line, from GET /v1/failures"`
 }
 
 // Remark is something to know, and what to do about it.

@@ -45,6 +45,7 @@ func Routes() []Route {
 		{"POST", "/v1/refresh", Refresh{}, nil, "Clear all operation history and probe all resources again"},
 		{"GET", "/v1/history", ReadHistory{}, []Transition{}, "List the transitions of all DCs, newest first"},
 		{"GET", "/v1/history/{number}", ReadTransition{}, Transition{}, "Get a transition and its input CIB; the node that scheduled it also returns the transition graph"},
+		{"GET", "/v1/failures", ListFailures{}, []FailureRecord{}, "Get the evidence of failed operations, newest first"},
 		{"GET", "/v1/availability", ReadAvailability{}, Availability{}, "Get the measured uptime and the incidents of a period"},
 		{"POST", "/v1/nodes/{name}/report", CollectReport{}, ReportFile{}, "Collect one node's part of a support report (only for root on a cluster node)"},
 		{"POST", "/v1/nodes/{name}/openstack", DeployCloud{}, Deployed{}, "Plan or apply a cloud description on one node (only for root on a cluster node)"},

@@ -133,6 +133,8 @@ type Transition struct {
 	// Input and Graph come only when one transition is asked for.
 	Input *cib.Elem    `json:"input,omitempty" doc:"scheduler input (CIB) as XML"`
 	Graph *graph.Graph `json:"graph,omitempty" doc:"transition graph"`
+
+	Failures []FailureRecord `json:"failures,omitempty" doc:"set only by the command line, from GET /v1/failures"`
 }
 
 // Touches tells whether a transition did something with a resource or an instance of it.

@@ -40,4 +40,6 @@ func TestNodeLog(t *testing.T) {
 	viewer.enter(h, "root", ops.ModeLook)
 	viewer.want(http.StatusForbidden, "GET", "/v1/nodes/n1/log", nil, nil)
 	viewer.want(http.StatusForbidden, "GET", "/v1/node/log", nil, nil)
+	viewer.want(http.StatusForbidden, "GET", "/v1/failures", nil, nil)
+	b.want(http.StatusOK, "GET", "/v1/failures", nil, nil)
 }

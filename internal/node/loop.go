@@ -53,6 +53,8 @@ type Loop struct {
 	// Operating is called with the number of running operations other than recurring monitors and fencing,
 	// before one starts and after one ends.
 	Operating func(count int)
+	// Operated is called at the end of each operation.
+	Operated func(agent.Call, agent.Result, host.Exited)
 	// Stepped is called after each step of Run.
 	Stepped func()
 	// Standing is called when the quorum device should know where the node stands.
@@ -452,7 +454,11 @@ func (l *Loop) exited(c host.Exited) {
 	delete(l.runs, c.Tag)
 	delete(l.tags, r.tag)
 	l.countOperation(r.call, -1)
-	l.engineIn(engine.Done{Tag: r.tag, Result: l.runner.Result(r.call, c)})
+	result := l.runner.Result(r.call, c)
+	if l.Operated != nil {
+		l.Operated(r.call, result, c)
+	}
+	l.engineIn(engine.Done{Tag: r.tag, Result: result})
 }
 
 // Activities lists the operations that run, wait and recur here.

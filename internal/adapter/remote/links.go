@@ -23,6 +23,7 @@ import (
 	"mainstay/journal"
 	"mainstay/jsonread"
 	"mainstay/lrm"
+	"mainstay/ops"
 )
 
 // patience is how long a remote node may be out of reach at least until it counts as lost:
@@ -72,6 +73,8 @@ type Links struct {
 	API  func(node string) http.Handler // answers the users of a remote node; nil: nobody does
 	// Hosts resolves the names of remote nodes; it may be nil.
 	Hosts *hostcache.Cache
+	// Failed receives the evidence of a failed operation. It must not block, and may be nil.
+	Failed func(node string, f ops.FailureRecord)
 
 	mu        sync.Mutex
 	links     map[string]*link
@@ -329,6 +332,8 @@ func (l *Links) news(ctx context.Context, x *link, text json.RawMessage) {
 	switch {
 	case err != nil:
 		l.Log.Error("cannot decode a message from a remote node", "node", x.node, "error", err)
+	case n.Failure != nil && l.Failed != nil:
+		l.Failed(x.node, *n.Failure)
 	case n.Call:
 		go l.answer(ctx, x)
 	case n.Keys != "":

@@ -12,6 +12,7 @@ import (
 	"mainstay/internal/adapter/secret"
 	"mainstay/journal"
 	"mainstay/lrm"
+	"mainstay/ops"
 )
 
 // Port is the TCP port of a remote node where its connection names none.
@@ -91,4 +92,6 @@ type news struct {
 	Call    bool          `json:",omitempty"`
 	Keys    string        `json:",omitempty"` // names the keys that it has
 	Leaves  bool          `json:",omitempty"` // alone, or with LRM
+
+	Failure *ops.FailureRecord `json:",omitempty"` // older members ignore it
 }

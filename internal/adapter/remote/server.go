@@ -14,6 +14,7 @@ import (
 	"mainstay/internal/host"
 	"mainstay/journal"
 	"mainstay/lrm"
+	"mainstay/ops"
 )
 
 // ServerConfig says how a remote node serves.
@@ -36,6 +37,9 @@ type ServerConfig struct {
 	Handle func(ctx context.Context, request []byte) ([]byte, error)
 	// Operating is called with the number of running operations other than recurring monitors. It may be nil.
 	Operating func(count int)
+	// Operated is called at the end of each operation, and may be nil. An ops.FailureRecord that is
+	// injected into Host goes to Links.Failed.
+	Operated func(agent.Call, agent.Result, host.Exited)
 	// Stepped is called after each event, and must not block. It may be nil.
 	Stepped func()
 }
@@ -185,7 +189,13 @@ func (s *Server) Feed(c host.Completion) {
 		delete(s.tags, r.tag)
 		s.countOperations()
 		s.excuseTimeout(c)
-		s.step(lrm.Done{Tag: r.tag, Result: s.runner.Result(r.call, c), Wall: s.wall()})
+		result := s.runner.Result(r.call, c)
+		if s.cfg.Operated != nil {
+			s.cfg.Operated(r.call, result, c)
+		}
+		s.step(lrm.Done{Tag: r.tag, Result: result, Wall: s.wall()})
+	case ops.FailureRecord:
+		s.tell(news{Failure: &c})
 	case host.Stirred:
 		s.step(lrm.Check{Rsc: c.About, Wall: s.wall()})
 	case greeting:

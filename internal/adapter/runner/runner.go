@@ -230,6 +230,12 @@ func (r *Runner) learn(c agent.Call, res agent.Result) {
 	}
 }
 
+// WantsEvidence reports whether a call is an operation on a resource. Fencing is not: nothing may
+// delay it, and it has a history of its own.
+func WantsEvidence(c agent.Call) bool {
+	return c.Rsc != "" && !isMetadata(c.Op) && (c.Name.Class != "stonith" || c.Op == "start" || c.Interval > 0)
+}
+
 func isMetadata(op string) bool { return op == "meta-data" || op == "metadata" }
 
 // isListing tells the calls whose standard output is their answer.

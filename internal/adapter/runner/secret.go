@@ -18,7 +18,7 @@ type SecretReader = secret.Reader
 // read when the command starts.
 func (r *Runner) Command(c agent.Call) (host.Cmd, error) {
 	cmd, err := r.command(c)
-	cmd.RunID, cmd.Collect = c.RunID, c.Collect
+	cmd.RunID, cmd.Collect, cmd.Examine = c.RunID, c.Collect, WantsEvidence(c)
 	names := secret.Of(c.Params)
 	if err != nil || len(names) == 0 {
 		return cmd, err
@@ -45,7 +45,14 @@ func redactOutput(c agent.Call, x host.Exited) host.Exited {
 	if len(x.Stdout)+len(x.Stderr) == 0 || isMetadata(c.Op) {
 		return x
 	}
-	var r redact.Redactor
+	r := NewRedactor(c, x)
+	x.Stdout, x.Stderr = []byte(r.Text(string(x.Stdout))), []byte(r.Text(string(x.Stderr)))
+	return x
+}
+
+// NewRedactor returns a redactor that knows the passwords of a call.
+func NewRedactor(c agent.Call, x host.Exited) *redact.Redactor {
+	r := new(redact.Redactor)
 	for _, value := range x.Secrets {
 		r.AddValue(value)
 	}
@@ -54,6 +61,5 @@ func redactOutput(c agent.Call, x host.Exited) host.Exited {
 			r.AddValue(p.Value)
 		}
 	}
-	x.Stdout, x.Stderr = []byte(r.Text(string(x.Stdout))), []byte(r.Text(string(x.Stderr)))
-	return x
+	return r
 }

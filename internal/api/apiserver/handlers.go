@@ -105,6 +105,8 @@ func (s *Server) reply(r *http.Request, asked ops.Request) (any, error) {
 		return s.node(r, grantOf(r))
 	case ops.ReadDaemonLog:
 		return s.daemonLog(r, q)
+	case ops.ListFailures:
+		return s.listFailures(r, q)
 	case ops.ReadAttributes:
 		return s.attributes(r, q)
 	case ops.ReadHistory:

@@ -49,6 +49,7 @@ func (a *app) explainCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			a.addEvidence(c.Context(), &x, in, strings.Join(args[1:], ""), at != "")
 			if a.JSON {
 				return a.PrintJSON(x)
 			}
@@ -121,7 +122,8 @@ func wrapLines(text string, width int) string {
 	for line := range strings.Lines(text) {
 		body := strings.TrimLeft(line, " ")
 		indent := line[:len(line)-len(body)] + "    "
-		for width > 0 && len(line) > width+1 && !strings.HasPrefix(body, "fix: ") && !strings.HasPrefix(body, "remedy: ") {
+		whole := strings.HasPrefix(body, "fix: ") || strings.HasPrefix(body, "remedy: ") || strings.HasPrefix(body, "| ")
+		for width > 0 && len(line) > width+1 && !whole {
 			at := strings.LastIndexByte(line[:width+1], ' ')
 			if at <= len(indent) {
 				break
@@ -141,6 +143,7 @@ func formatExplanation(x ops.Explanation) string {
 	if x.Why != nil {
 		writeObstacles(&b, x.Why)
 	}
+	b.WriteString(formatFailures(x.Failures))
 	for _, c := range x.Changes {
 		b.WriteString("would run on " + c.Node + " if " + c.Text + "\n")
 	}

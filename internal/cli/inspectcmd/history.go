@@ -51,6 +51,7 @@ func (a *app) historyCommand() *cobra.Command {
 				a.Printf("%s", t.Input.AppendXML(nil, true))
 				return nil
 			}
+			a.addTransitionEvidence(c.Context(), t)
 			if a.JSON {
 				t.Input = nil // it is large; --input prints it
 				return a.PrintJSON(t)
@@ -61,7 +62,7 @@ func (a *app) historyCommand() *cobra.Command {
 	}
 	c.Flags().BoolVar(&input, "input", false, "print the scheduler input (CIB) of the transition")
 	c.Flags().StringVar(&at, "at", "", "show the cluster status at a past time (03:12, \"2026-12-18 03:12\") or before a transition")
-	c.AddCommand(a.differenceCommand(), a.auditCommand())
+	c.AddCommand(a.differenceCommand(), a.auditCommand(), a.failuresCommand())
 	c.Flags().BoolVar(&actions, "actions", false, "list every action with its dependencies")
 	return a.JSONFlag(c)
 }
@@ -116,6 +117,7 @@ func (a *app) printTransition(t *ops.Transition, actions bool) {
 	for _, f := range t.Failed {
 		a.Printf("  FAILED:  %s\n", f)
 	}
+	a.Printf("%s", formatFailures(t.Failures))
 	if len(t.Summary) > 0 {
 		a.Printf("Decisions:\n")
 		for _, s := range t.Summary {

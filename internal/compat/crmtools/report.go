@@ -197,6 +197,9 @@ func (o *reportOptions) gather(ctx context.Context, env *face.Env, host string) 
 		}
 	}
 	parts[host+"/availability.json"] = o.readAvailability(ctx, env)
+	if !o.noSearch {
+		parts[host+"/failures.json"] = o.readFailures(ctx, env, secrets.Text)
+	}
 	put("sysinfo.txt", sysinfo(ctx))
 	for name, text := range o.logTexts(ctx, host) {
 		put(name, text)

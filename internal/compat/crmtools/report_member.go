@@ -53,8 +53,23 @@ func (o *reportOptions) collectThroughCluster(ctx context.Context, env *face.Env
 
 // readAvailability returns the availability report of the period as JSON, or the error in its place.
 func (o *reportOptions) readAvailability(ctx context.Context, env *face.Env) []byte {
-	var content any
 	content, err := client.Do[ops.Availability](ctx, env.Client(), ops.ReadAvailability{From: o.from.Format(time.RFC3339), To: o.to.Format(time.RFC3339)})
+	return encodeResponse(content, err)
+}
+
+// readFailures does the same for the evidence of the operations that failed in the period.
+func (o *reportOptions) readFailures(ctx context.Context, env *face.Env, sanitize func(string) string) []byte {
+	all, err := client.Do[[]ops.FailureRecord](ctx, env.Client(), ops.ListFailures{})
+	list := []ops.FailureRecord{}
+	for _, f := range all {
+		if !f.At.Before(o.from) && f.At.Unix() <= o.to.Unix() {
+			list = append(list, f.MapText(sanitize))
+		}
+	}
+	return encodeResponse(list, err)
+}
+
+func encodeResponse(content any, err error) []byte {
 	if err != nil {
 		content = map[string]string{"error": face.Describe(err)}
 	}

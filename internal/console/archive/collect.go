@@ -36,6 +36,7 @@ cib.xml       configuration and status
 node.json     daemon status: membership, quorum, links, alarms, fencing
 fencing.json  fencing history
 availability.json  measured uptime and incidents of the last 30 days
+failures.json evidence of failed operations, if the user may read logs
 users.json    audit log of changes and logins
 history.json  transition history of all DCs
 pengine/      scheduler inputs of the latest transitions
@@ -72,6 +73,7 @@ func Collect(ctx context.Context, node *client.Client, state ops.State, now time
 	w.json("node.json", state)
 	w.json("fencing.json", state.Fencing)
 	w.json("availability.json", measured)
+	w.json("failures.json", readFailures(ctx, node))
 	w.json("users.json", deeds)
 	w.json(historyFile, history)
 	for _, h := range history {
@@ -90,6 +92,15 @@ func Collect(ctx context.Context, node *client.Client, state ops.State, now time
 		return ops.ReportFile{}, fmt.Errorf("cannot write the report: %w", err)
 	}
 	return ops.ReportFile{Name: name + ".tar.gz", Archive: out.Bytes()}, nil
+}
+
+// readFailures returns the evidence of failed operations, or the refusal in its place.
+func readFailures(ctx context.Context, node *client.Client) any {
+	list, err := client.Do[[]ops.FailureRecord](ctx, node, ops.ListFailures{})
+	if err != nil {
+		return map[string]string{"error": err.Error()}
+	}
+	return list
 }
 
 func inputName(key string) string { return "pe-input-" + url.PathEscape(key) + ".xml" }

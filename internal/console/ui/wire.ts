@@ -102,6 +102,23 @@ export interface Attribute {
   deleted?: boolean
 }
 
+export interface FailureRecord {
+  at: string
+  node: string
+  resource: string
+  operation: string
+  interval_ms: number
+  result: string
+  unit?: string
+  unit_result?: string[] | null
+  journal?: string[] | null
+  output?: string[] | null
+  processes?: string[] | null
+  pressure?: string[] | null
+  missing?: string[] | null
+  pending?: boolean
+}
+
 export interface Transition {
   key: string
   number: number
@@ -115,6 +132,7 @@ export interface Transition {
   actions: number
   input?: string
   graph?: unknown
+  failures?: FailureRecord[] | null
 }
 
 export interface Period {
@@ -497,6 +515,7 @@ export interface Explanation {
   closed: string
   notes: Remark[]
   parts: Explanation[]
+  failures?: FailureRecord[]
 }
 
 export interface Outage {
@@ -784,6 +803,7 @@ export interface Replies {
   "GET /v1/procedures": Procedure[] | null
   "GET /v1/attributes": Attribute[] | null
   "GET /v1/history": Transition[] | null
+  "GET /v1/failures": FailureRecord[] | null
   "GET /v1/availability": Availability
   "POST /v1/nodes/invite": JoinToken
   "GET /v1/tickets": Tickets

@@ -21,7 +21,7 @@ import (
 // null lists.
 var daemonRoutes = []string{
 	"GET /v1/attributes", "GET /v1/clusters", "GET /v1/credentials", "GET /v1/history", "GET /v1/log", "GET /v1/session", "GET /v1/tickets",
-	"POST /v1/nodes/invite", "GET /v1/doctor", "GET /v1/availability", "GET /v1/procedures",
+	"POST /v1/nodes/invite", "GET /v1/doctor", "GET /v1/availability", "GET /v1/procedures", "GET /v1/failures",
 }
 
 // TestWire generates the page's types from the API's, so that the TypeScript compiler finds

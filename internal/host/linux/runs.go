@@ -81,8 +81,8 @@ func fitEvidence(e host.Evidence) *host.Evidence {
 }
 
 func (r *storedResult) exited() host.Exited {
-	e := host.Exited{Code: r.Code, Signal: r.Signal, TimedOut: r.TimedOut, Stdout: r.Stdout, Stderr: r.Stderr, Took: r.Took,
-		Evidence: r.Evidence}
+	e := host.Exited{Code: r.Code, Signal: r.Signal, TimedOut: r.TimedOut, Stdout: r.Stdout, Stderr: r.Stderr,
+		Took: r.Took, Evidence: r.Evidence}
 	if r.Error != "" {
 		e.Err = errors.New(r.Error)
 	}

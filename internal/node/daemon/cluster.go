@@ -23,6 +23,7 @@ import (
 	"mainstay/internal/node/bus"
 	"mainstay/internal/node/checkup"
 	"mainstay/internal/node/dlmwatch"
+	"mainstay/internal/node/failures"
 	"mainstay/internal/node/history"
 	"mainstay/internal/node/outages"
 	"mainstay/internal/node/platform"
@@ -58,6 +59,7 @@ type Cluster struct {
 	stops       stopWatches
 	secrets     *secrets.Replicator
 	transitions *history.Store
+	failures    *failures.Store
 	audit       *audit.Log
 	users       *users.Finder
 	queries     *query.Service
@@ -328,6 +330,8 @@ func (c *Cluster) Do(ctx context.Context, user string, asked ops.Request) (any, 
 		return c.history(), nil
 	case ops.ReadTransition:
 		return c.recall(r.Key)
+	case ops.ListFailures:
+		return c.failures.List(ctx), nil
 	case ops.ReadAvailability:
 		return c.outages.Read(ctx, r)
 	case ops.CollectReport:

@@ -99,7 +99,7 @@ func RunRemote(ctx context.Context, cfg RemoteConfig) error {
 		Keys:   keys, TakeKeys: cfg.takeKeys, Secrets: secrets,
 		Host: m, Parallel: 2 * runtime.NumCPU(), Log: cfg.Log, Watchdog: cfg.Watchdog != "",
 		Records: remote.File(filepath.Join(cfg.RunDir, remoteRecordsFile)), Boot: lifeOf("/proc"),
-		Runner: agents, Operating: checks.Operating, Stepped: cfg.raisePriority(),
+		Runner: agents, Operating: checks.Operating, Stepped: cfg.raisePriority(), Operated: newRemoteRecorder(m).Observe,
 	})
 	relay, err := cfg.relayRequests(s)
 	if err != nil {

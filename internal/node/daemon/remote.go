@@ -2,11 +2,14 @@ package daemon
 
 import (
 	"os"
+	"time"
 
 	"mainstay/conf"
 	"mainstay/internal/adapter/remote"
 	"mainstay/internal/adapter/runner"
 	"mainstay/internal/host"
+	"mainstay/internal/node/failures"
+	"mainstay/ops"
 )
 
 // remotes makes the connections of a real machine. Keys are read for each link, since a
@@ -24,4 +27,9 @@ func inside(cfg Config, c *conf.Config) runner.Inside {
 		return runner.Inside{}
 	}
 	return runner.Inside{Program: program, Key: key}
+}
+
+// newRemoteRecorder returns a recorder whose records go to the member that holds the connection.
+func newRemoteRecorder(h host.Host) *failures.Recorder {
+	return &failures.Recorder{Now: time.Now, Publish: func(f ops.FailureRecord) { h.Inject(f) }}
 }

@@ -16,6 +16,7 @@ import (
 	"mainstay/internal/node/bus"
 	"mainstay/internal/node/confsync"
 	"mainstay/internal/node/drbdwatch"
+	"mainstay/internal/node/failures"
 	"mainstay/internal/node/history"
 	"mainstay/internal/node/outages"
 	"mainstay/internal/node/platform"
@@ -54,6 +55,8 @@ func createServices(c *Cluster, h *linux.Machine, file configFile, self conf.Nod
 	c.watch, c.alerts = newWatchers(c.static.started), newAlerts(cfg, h.Fork)
 	c.transitions = history.Open(history.Config{Dir: cfg.StateDir, Self: self.Name, Log: cfg.Log, Bus: c.bus, Queue: &c.queue,
 		Compute: c.compute, Describe: c.transition})
+	c.failures = failures.Open(c.bus, filepath.Join(cfg.StateDir, "failures"))
+	c.links.Failed = c.failures.Publish
 	c.audit = audit.New(audit.Config{Dir: cfg.StateDir, Log: cfg.Log, Bus: c.bus, Queue: &c.queue})
 	c.versions = versions.New(platform.Real{}, filepath.Join(cfg.StateDir, node.VersionsDir), cfg.Log)
 	c.bus.Follow(c.versions.Follow)
@@ -96,6 +99,9 @@ func newKeyring(c *Cluster) *keyring {
 func connectLoop(c *Cluster, loop *node.Loop) {
 	loop.Deliver = c.bus.Deliver
 	loop.Operating = c.checkup.Operating
+	recorder := &failures.Recorder{Now: time.Now,
+		Publish: func(f ops.FailureRecord) { c.failures.Publish(c.static.self, f) }}
+	loop.Operated = recorder.Observe
 	loop.Publish = func(s engine.State, events []engine.Event) {
 		c.publish(s, events)
 		c.reloader.learnNames(loop, s)

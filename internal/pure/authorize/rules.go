@@ -44,7 +44,7 @@ func needOf(request ops.Request) need {
 		ops.ListVersions, ops.ReadVersion, ops.ListLost, ops.ReadLost, ops.ReadTickets, ops.ForeseeTicket,
 		ops.ReadAuthority, ops.ListCredentials, ops.ListClusters, ops.ReadLog:
 		return readAll
-	case ops.ReadDaemonLog:
+	case ops.ReadDaemonLog, ops.ListFailures:
 		return readLog
 	case ops.InviteUser, ops.IssueCredential:
 		return delegate
@@ -76,8 +76,10 @@ func (g Grant) Admit(request ops.Request) error {
 		return deny("this session is read-only", "log in as a user with write access")
 	case n >= delegate && g.Name == "":
 		return deny("changes require an authenticated user", "use the node's Unix socket")
-	case n == readLog && (g.restricted || g.IsViewOnly() || g.Name == "" || g.Origin == Remote):
-		return deny("the daemon log can contain secrets, so reading it requires unrestricted access",
+	case n == readLog && g.Origin == Remote:
+		return deny("logs can contain secrets, so a remote node cannot read them", "run the command on a cluster node")
+	case n == readLog && (g.restricted || g.IsViewOnly() || g.Name == ""):
+		return deny("logs can contain secrets, so reading them requires unrestricted access",
 			"log in as root or hacluster, and not in read-only mode")
 	case !g.restricted:
 	case n == readPart:

@@ -22,6 +22,8 @@ import (
 
 // Cluster implements apiserver.Cluster.
 type Cluster struct {
+	// Failures is the response to ListFailures.
+	Failures []ops.FailureRecord
 	// Availability is the response to ReadAvailability.
 	Availability ops.Availability
 	// Unpack fills Status; it may be nil for an empty status.
@@ -184,6 +186,8 @@ func (c *Cluster) Do(ctx context.Context, user string, asked ops.Request) (any, 
 		return c.config, nil
 	case ops.ReadLog:
 		return c.deeds, nil
+	case ops.ListFailures:
+		return c.Failures, nil
 	case ops.ReadAvailability:
 		return c.Availability, nil
 	case ops.CollectReport:

@@ -166,6 +166,9 @@ export default {
   attributes: "Knotenattribute", noAttributes: "Es sind keine Attribute gesetzt.", value: "Wert", lifetime: "Gültigkeit",
   lifetimes: { permanent: "dauerhaft", transient: "bis zum Neustart", utilization: "Kapazität" },
   setAttribute: "Attribut setzen", editNamed: (name) => `${name} bearbeiten`, deleteNamed: (name) => `${name} löschen`,
+  evidence: "Diagnosedaten zu Fehlern", unitJournal: "Letzte Journalzeilen", lastOutput: "Letzte Ausgabe",
+  processTree: "Prozesse beim Timeout", hostPressure: "Auslastung des Hosts", notRecorded: "Nicht aufgezeichnet",
+  wholeJournal: (node) => `Das ganze Journal zeigt auf ${node}:`,
   daemonLog: "Daemon-Log", logFilter: "Filter", logLevel: "Niedrigste Stufe", noEntries: "Keine passenden Einträge am Ende des Logs.",
   logLevels: { debug: "Debug", info: "Info", warn: "Warnung", error: "Fehler" },
 

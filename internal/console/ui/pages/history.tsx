@@ -2,6 +2,7 @@
 // Selecting a transition shows the cluster before it, and what is different at another time.
 import { useEffect, useMemo, useRef, useState } from "preact/hooks"
 import { at, get } from "../api"
+import { Evidence } from "../evidence"
 import { useFetched } from "../fetched"
 import { ago, away, clock, known } from "../format"
 import { Glyph, ofLevel } from "../glyph"
@@ -162,6 +163,7 @@ function Selected({ of, list }: { of: string; list: Transition[] }) {
         <a href={moment()}>{w.close}</a>
       </header>
       {t && <Actions t={t} most={30} />}
+      {t && !report.value && <Evidence transition={of} />}
       <Then of={of} list={list} />
     </section>
   )

@@ -3,6 +3,7 @@ import type { ComponentChildren } from "preact"
 import { useEffect, useState } from "preact/hooks"
 import { at, post } from "../api"
 import { Boundary } from "../boundary"
+import { Evidence } from "../evidence"
 import { useFetched } from "../fetched"
 import { ago, known, span } from "../format"
 import { Glyph } from "../glyph"
@@ -36,6 +37,7 @@ export default function ResourcePage() {
         <div class="first"><Boundary><ResourceBody r={r} o={o} /></Boundary></div>
         <div>
           <Boundary><Places id={r.configured} version={o.version} then={then} /></Boundary>
+          <Boundary><Evidence resource={r.configured} /></Boundary>
           <Boundary><Operations id={r.configured} version={o.version} /></Boundary>
           {r.agent && <Boundary><Parameters id={r.configured} agent={r.agent} version={o.version} /></Boundary>}
           <Boundary><Text id={r.configured} version={o.version} /></Boundary>
