@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"mainstay/internal/text/bounded"
 )
 
 // machine is one node: what an operator could do to a box in a rack. Its methods
@@ -148,11 +150,11 @@ func errno(err error) error {
 // introduce tells pid 1 its plan, plugs the cables in and starts the payload.
 func (m *machine) introduce() error {
 	if err := json.NewEncoder(m.room).Encode(word{Op: "plan", Plan: &m.plan}); err != nil {
-		return err
+		return m.explainSilence(err)
 	}
 	w, err := answer(m.room, m.replies, bootTimeout)
 	if err != nil {
-		return fmt.Errorf("the node's init process is not responding; see %s/console.log: %w", m.plan.Dir, err)
+		return m.explainSilence(err)
 	}
 	if w.Op != "mounted" {
 		return errors.New(w.Err)
@@ -173,6 +175,18 @@ func (m *machine) introduce() error {
 		}
 	}
 	return tell(m.room, "start")
+}
+
+// explainSilence quotes the log of pid 1, because a playground that fails to start deletes its files.
+func (m *machine) explainSilence(err error) error {
+	if errors.Is(err, os.ErrDeadlineExceeded) {
+		err = fmt.Errorf("no response within %v; the host may be overloaded", bootTimeout)
+	}
+	log, _ := bounded.ReadTail(filepath.Join(m.plan.Dir, "console.log"), 16<<10) // as if it were empty
+	if len(log) == 0 {
+		return fmt.Errorf("the node's init process did not boot, and printed nothing: %w", err)
+	}
+	return fmt.Errorf("the node's init process did not boot: %w; it printed:\n%s", err, log)
 }
 
 func tell(room *os.File, op string) error { return json.NewEncoder(room).Encode(word{Op: op}) }
