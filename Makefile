@@ -37,9 +37,16 @@ comma := ,
 help: ## List the targets
 	@awk -F ':.*## ' '/^##@/ { print "\n" substr($$0, 5) } /^[a-z0-9-]+:.*## / { printf "  %-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-demo: build ## Run three nodes with real services through a stall and a power failure (needs root)
+# The demo uses sudo only where an ordinary user cannot create its namespaces.
+DEMO_SUDO = $(if $(SUDO),$(shell unshare -Urnmpf --mount-proc true 2>/dev/null || echo $(SUDO)))
+
+demo: ## Run three nodes with real services through a stall and a power failure
+	@command -v $(or $(DEMO_SUDO),true) >/dev/null || { \
+	  echo 'The demo needs root, sudo or unprivileged user namespaces; see docs/playground.md.'; \
+	  echo 'The simulator needs none of them: make build && bin/mainstay rehearse examples/controllers.crm'; false; } >&2
 	@.ci/deps @demo
-	@$(SUDO) bin/mainstay playground rehearse
+	@$(MAKE) build
+	@$(DEMO_SUDO) bin/mainstay playground rehearse
 
 test: build ## Run the unit tests and a short end-to-end suite; FULL=1 uses all seeds and faults (needs root)
 	@.ci/deps @test $(if $(FULL),@peers)

@@ -160,7 +160,8 @@ func credential(users []string) (*syscall.Credential, error) {
 		if err := errors.Join(errU, errG); err != nil {
 			return nil, fmt.Errorf("user %s: %w", name, err)
 		}
-		return &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid), Groups: []uint32{uint32(gid)}}, nil
+		return &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid), Groups: []uint32{uint32(gid)},
+			NoSetGroups: uid == 0}, nil // a playground without root forbids setgroups(2)
 	}
 	return nil, fmt.Errorf("user %s not found; alert agents never run as root", strings.Join(users, " or "))
 }

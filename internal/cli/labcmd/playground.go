@@ -21,7 +21,9 @@ func (a *app) playgroundCommand() *cobra.Command {
 	c := command.Family(command.GroupTest, "playground [CONFIG]", "Run a test cluster on this host, with simulated power and network failures")
 	c.Long = "Start cluster nodes in namespaces on top of this host's root file system,\n" +
 		"connect them by two networks, load CONFIG (crm text or CIB XML), and show the\n" +
-		"cluster status until Ctrl-C. Everything is removed on exit. Requires root."
+		"cluster status until Ctrl-C. Everything is removed on exit.\n\n" +
+		"Without root, the nodes run in a user namespace. --systemd, --machines,\n" +
+		"--scenario and --engine corosync require root."
 	c.Example = "  mainstay playground examples/controllers.crm\n" +
 		"  mainstay playground --detach --nodes 5\n" +
 		"  mainstay playground exec node1 -- mainstay status\n" +

@@ -23,13 +23,27 @@ import (
 //	room/         seen by the nodes as /run/playground: the power switch
 //	san/          seen by the nodes as /srv/san: the shared storage
 //	bin/mainstay  the program that the nodes run
+//	skeleton/     without root, the base of the nodes' file systems
 //	nodeN/        upper and work directory of the overlay, console.log
 type base struct{ dir string }
 
 // places are tried in turn when no directory is given: the overlay's upper layer
 // must not lie on an overlay itself, which excludes / in most containers.
 func places() []string {
-	return []string{"/var/tmp/mainstay-playground", "/dev/shm/mainstay-playground", "/tmp/mainstay-playground"}
+	name := "mainstay-playground"
+	if uid, rootless := findHostUser(); rootless {
+		name += fmt.Sprint("-user", uid)
+	}
+	return []string{"/var/tmp/" + name, "/dev/shm/" + name, "/tmp/" + name}
+}
+
+// checkOwner keeps an ordinary user out of a directory that someone else has made.
+func checkOwner(dir string) error {
+	var info unix.Stat_t
+	if isRootless() && unix.Lstat(dir, &info) == nil && int(info.Uid) != os.Geteuid() {
+		return errors.New("the directory belongs to another user")
+	}
+	return nil
 }
 
 // findBase names the directory to use: the one asked for, the one in the
@@ -43,7 +57,7 @@ func findBase(asked string) (base, error) {
 		return base{dir}, err
 	}
 	for _, p := range places() {
-		if _, err := os.Stat(filepath.Join(p, "state.json")); err == nil {
+		if _, err := os.Stat(filepath.Join(p, "state.json")); err == nil && checkOwner(p) == nil {
 			return base{p}, nil
 		}
 	}
@@ -53,6 +67,9 @@ func findBase(asked string) (base, error) {
 // chooseBase is findBase for a new playground.
 func chooseBase(asked string) (base, error) {
 	b, err := findBase(asked)
+	if err == nil && isRootless() {
+		err = checkNamespaces()
+	}
 	if err != nil {
 		return b, err
 	}
@@ -187,16 +204,30 @@ func (b base) clear() (bool, error) {
 	for _, e := range entries {
 		if ours(e.Name()) {
 			found = true
-			errs = append(errs, os.RemoveAll(b.path(e.Name())))
+			errs = append(errs, removeTree(b.path(e.Name())))
 		}
 	}
 	return found, errors.Join(errs...)
 }
 
+// removeTree also removes an overlay's work directory, to which its owner has no access.
+func removeTree(dir string) error {
+	if os.Geteuid() != 0 {
+		_ = filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error { // RemoveAll reports what is left
+			if err == nil && e.IsDir() {
+				err = os.Chmod(path, 0o700)
+			}
+			return err
+		})
+	}
+	return os.RemoveAll(dir)
+}
+
 // ours tells whether a name in a playground's directory is one that it makes, so
 // that a directory given by mistake does not lose anything else.
 func ours(name string) bool {
-	if slices.Contains([]string{"state.json", "state.json.new", "room.sock", "room", "san", "bin", "root", "database", "room.log", cephDisk}, name) {
+	if slices.Contains([]string{"state.json", "state.json.new", "room.sock", "room", "san", "bin", "root", "database", "room.log",
+		cephDisk, skeletonDir}, name) {
 		return true
 	}
 	n, err := strconv.Atoi(strings.TrimPrefix(name, "node"))

@@ -6,6 +6,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"strings"
 	"time"
 )
 
@@ -117,5 +118,5 @@ func WriteReport(w io.Writer, r *Report) {
 		}
 		fmt.Fprintf(w, "  %-8s %s%s\n", h.Name, h.Power, note)
 	}
-	fmt.Fprintf(w, "external client: nsenter --net=%s\n", r.Client)
+	fmt.Fprintf(w, "external client: nsenter %s\n", strings.Join(append(r.listEntryFlags(), "--net="+r.Client), " "))
 }

@@ -40,16 +40,19 @@ func makeDatabase(b base) error {
 		return err
 	}
 	// A server that starts deletes the temporary tables in its tmpdir, also those of another playground.
-	tmp := "--tmpdir=" + data
-	if out, err := exec.Command("mariadb-install-db", "--no-defaults", "--datadir="+data, tmp, "--user=mysql",
+	tmp, user := "--tmpdir="+data, "--user="+pick(isRootless(), "root", "mysql")
+	if out, err := exec.Command("mariadb-install-db", "--no-defaults", "--datadir="+data, tmp, user,
 		"--skip-test-db", "--auth-root-authentication-method=normal", "--innodb-log-file-size=16M").CombinedOutput(); err != nil {
 		return fmt.Errorf("mariadb-install-db: %w: %s", err, lastLines(out))
 	}
-	boot := exec.Command("mariadbd", "--no-defaults", "--bootstrap", "--datadir="+data, tmp, "--user=mysql",
+	boot := exec.Command("mariadbd", "--no-defaults", "--bootstrap", "--datadir="+data, tmp, user,
 		"--innodb-log-file-size=16M")
 	boot.Stdin = strings.NewReader("USE mysql;\n" + firstSQL)
 	if out, err := boot.CombinedOutput(); err != nil {
 		return fmt.Errorf("mariadbd --bootstrap: %w: %s", err, lastLines(out))
+	}
+	if isRootless() {
+		return nil
 	}
 	return owned(data)
 }

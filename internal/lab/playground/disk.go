@@ -103,8 +103,9 @@ func nodeFiles(o Options, number int, key string) ([]file, error) {
 	if err != nil {
 		return nil, err
 	}
+	settings := mariadbCnf + pick(isRootless(), "user = root\n", "")
 	return append(out,
 		file{Path: "/etc/haproxy/haproxy.cfg", Mode: 0o644, Text: proxy},
 		file{Path: "/var/log/mysql", Mode: os.ModeDir | 0o750, Owner: "mysql:adm"},
-		file{Path: "/etc/mysql/mariadb.conf.d/99-playground.cnf", Mode: 0o644, Text: mariadbCnf}), nil
+		file{Path: "/etc/mysql/mariadb.conf.d/99-playground.cnf", Mode: 0o644, Text: settings}), nil
 }

@@ -39,6 +39,8 @@ func Entry(args []string) (code int, handled bool) {
 		err = runInit()
 	case roomCommand:
 		err = runRoom(args[2:])
+	case delegateCommand:
+		code, err = runDelegate(args[2:])
 	case whole.HostCommand:
 		code, err = runHost(args[2:])
 	case whole.GuestCommand:
@@ -186,6 +188,13 @@ func Exec(ctx context.Context, dir, node string, args []string) (int, error) {
 	}
 	if len(args) == 0 {
 		return 1, errors.New("a command is required, for example: mainstay playground exec node1 -- ip addr")
+	}
+	if os.Geteuid() != 0 {
+		running, err := Status(dir)
+		if err != nil {
+			return 1, err
+		}
+		return task{Dir: running.Dir, Node: node}.delegate(running, os.Stdout, args...)
 	}
 	h, err := healthOf(dir, node)
 	if err != nil {

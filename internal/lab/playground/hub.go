@@ -6,7 +6,6 @@ import (
 	"net"
 
 	"github.com/vishvananda/netlink"
-	"github.com/vishvananda/netns"
 	"golang.org/x/sys/unix"
 )
 
@@ -36,7 +35,7 @@ func (h *hub) build() (err error) {
 	if h.client, err = newNetns(); err != nil {
 		return err
 	}
-	if h.wires, err = netlink.NewHandleAt(netns.NsHandle(h.ns.fd()), unix.NETLINK_ROUTE); err != nil {
+	if h.wires, err = h.ns.openNetlink(); err != nil {
 		return explain("open a netlink socket", err)
 	}
 	for _, n := range Networks() {
@@ -58,7 +57,7 @@ func port(machine string, n Network) string { return fmt.Sprintf("%s.%d", machin
 // plug connects a machine to both networks: a cable each, the address of the
 // number (0: the client's) on its inner end.
 func (h *hub) plug(machine string, number int, to space) error {
-	inside, err := netlink.NewHandleAt(netns.NsHandle(to.fd()), unix.NETLINK_ROUTE)
+	inside, err := to.openNetlink()
 	if err != nil {
 		return explain("open a netlink socket", err)
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 
+	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 
 	"mainstay/internal/host/sandbox"
@@ -55,6 +56,16 @@ func (n space) do(f func() error) error {
 	})
 }
 
+// openNetlink opens a routing socket in the namespace. netlink.NewHandleAt would return its thread to
+// the host's namespace, which only root may do.
+func (n space) openNetlink() (h *netlink.Handle, err error) {
+	err = n.do(func() (err error) {
+		h, err = netlink.NewHandle(unix.NETLINK_ROUTE)
+		return err
+	})
+	return h, err
+}
+
 // onOwnThread runs f on a thread of its own that ends afterwards, since what f does
 // to the thread cannot be undone.
 func onOwnThread(f func() error) (err error) {
@@ -64,6 +75,9 @@ func onOwnThread(f func() error) (err error) {
 
 // explain says in the user's words why the kernel refuses.
 func explain(what string, err error) error {
+	if isRootless() {
+		return explainRootless(what, err)
+	}
 	switch err {
 	case unix.EPERM, unix.EACCES:
 		return fmt.Errorf("%s: %w; the playground requires root and, in a container, --privileged (or CAP_SYS_ADMIN and CAP_NET_ADMIN)", what, err)

@@ -72,6 +72,9 @@ func (h Rehearsal) defaults() Rehearsal {
 // rows are missing or two nodes had the address at once.
 func Rehearse(ctx context.Context, h Rehearsal) error {
 	h = h.defaults()
+	if os.Geteuid() != 0 {
+		return h.delegate()
+	}
 	ctx, stop := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	defer stop()
 	if _, err := Status(h.Dir); errors.Is(err, ErrNone) {
@@ -90,6 +93,31 @@ func Rehearse(ctx context.Context, h Rehearsal) error {
 		return err
 	}
 	return h.run(ctx)
+}
+
+// delegate is Rehearse for an ordinary user.
+func (h Rehearsal) delegate() error {
+	running, err := Status(h.Dir)
+	if errors.Is(err, ErrNone) {
+		if _, err = h.Options.defaults(); err == nil && h.Config == "" {
+			err = checkExamplePackages()
+		}
+	}
+	if err == nil {
+		_, err = task{Rehearsal: &h}.delegate(running, h.Out)
+	}
+	return err
+}
+
+// checkExamplePackages saves the minutes in which the example's resources would fail to start.
+func checkExamplePackages() error {
+	for _, path := range []string{"/usr/sbin/mariadbd", "/etc/init.d/haproxy", "/usr/lib/ocf/resource.d/heartbeat/mysql"} {
+		if _, err := os.Stat(path); err != nil {
+			return fmt.Errorf("the example needs the packages mariadb-server, haproxy and resource-agents: %w\n"+
+				"  remedy: install them, or start an empty cluster with \"mainstay playground --plain\"", err)
+		}
+	}
+	return nil
 }
 
 // run pauses a node, then does the rounds and prints their tables.

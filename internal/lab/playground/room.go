@@ -110,6 +110,9 @@ func (r *Room) furnish() error {
 // rack makes the machines.
 func (r *Room) rack() error {
 	lower, err := r.opts.listLayers()
+	if isRootless() {
+		lower, err = buildSkeleton(r.base.path(skeletonDir), r.opts)
+	}
 	if err != nil {
 		return err
 	}
@@ -165,7 +168,10 @@ func (r *Room) plan(number int, lower []string, key string) (plan, error) {
 	}
 	if r.opts.Payload[0] == programPath {
 		p.MayExit = true
-		p.Install = [][]string{{"/bin/sh", "-c", installTools(r.opts.Engine)}}
+		p.Install = [][]string{{"/bin/sh", "-c", installTools(r.opts.Engine, programPath, "")}}
+	}
+	if isRootless() { // the skeleton has the tools
+		p.Skeleton, p.Install = r.base.path(skeletonDir), nil
 	}
 	if r.cloud != nil {
 		more, err := r.cloud.files()
@@ -189,15 +195,15 @@ func (r *Room) plan(number int, lower []string, key string) (plan, error) {
 
 // installTools links the names of Pacemaker's tools to the program, also where the
 // machine has the real ones: a node runs one cluster manager. An installed Corosync
-// keeps its own, and crmsh and pcs stay.
-func installTools(engine string) string {
+// keeps its own, and crmsh and pcs stay. program and root are shell words.
+func installTools(engine, program, root string) string {
 	keep := ""
 	if engine == engineCorosync {
 		keep = `rm -f "$dir"/corosync-* && `
 	}
-	return `dir=$(mktemp -d) && ` + programPath + ` install-tools --program ` + programPath + ` "$dir" && ` + keep +
+	return `dir=$(mktemp -d) && ` + program + ` install-tools --program ` + programPath + ` "$dir" && ` + keep +
 		`for shell in crm pcs; do [ ! -e /usr/sbin/$shell ] || rm -f "$dir/$shell"; done && ` +
-		`cp -P --remove-destination "$dir"/* /usr/sbin/ && rm -r "$dir"`
+		`cp -P --remove-destination "$dir"/* ` + root + `/usr/sbin/ && rm -r "$dir"`
 }
 
 // copyProgram copies a program file, so that a rebuild does not disturb the nodes.

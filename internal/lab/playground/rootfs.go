@@ -28,6 +28,8 @@ type plan struct {
 	Beside  [][]string // programs that run from boot on
 	System  []string   // one with whose end the node ends, nil for none
 	Machine bool       // System is QEMU, and commands are for the machine in it
+
+	Skeleton string // covers the layers, and replaces "/"; "" with root
 }
 
 // bind makes a directory or file of the machine appear in the node.
@@ -84,17 +86,21 @@ func layerDirs(dir, layer string) (upper, work string) {
 	return filepath.Join(dir, "upper", name), filepath.Join(dir, "work", name)
 }
 
-// overlay mounts one layer of the file system at root, writable for the node alone.
-func overlay(dir, root, layer, at string) error {
-	upper, work := layerDirs(dir, layer)
+// overlay mounts one layer of the file system at Root, writable for the node alone.
+func (p *plan) overlay(layer, at string) error {
+	upper, work := layerDirs(p.Dir, layer)
 	for _, d := range []string{upper, work} {
 		if err := os.MkdirAll(d, 0o755); err != nil {
 			return err
 		}
 	}
-	opts := fmt.Sprintf("lowerdir=%s,upperdir=%s,workdir=%s", root+layer, upper, work)
+	lower := p.Root + layer
+	if p.Skeleton != "" {
+		lower = pick(layer == "/", p.Skeleton, p.Skeleton+layer+":"+lower) + ",userxattr"
+	}
+	opts := fmt.Sprintf("lowerdir=%s,upperdir=%s,workdir=%s", lower, upper, work)
 	if err := unix.Mount("overlay", at, "overlay", 0, opts); err != nil {
-		return explain(fmt.Sprintf("overlay of %s at %s", root+layer, at), err)
+		return explain(fmt.Sprintf("overlay of %s at %s", p.Root+layer, at), err)
 	}
 	return nil
 }
@@ -110,7 +116,7 @@ func (p *plan) mountAll() error {
 		return err
 	}
 	for _, l := range p.Layers {
-		if err := overlay(p.Dir, p.Root, l, filepath.Join(root, l)); err != nil {
+		if err := p.overlay(l, filepath.Join(root, l)); err != nil {
 			return err
 		}
 	}
@@ -202,7 +208,12 @@ func (b bind) mount(root string) error {
 		return explain("bind "+b.To, err)
 	}
 	if b.ReadOnly {
-		return unix.Mount("", at, "", unix.MS_BIND|unix.MS_REMOUNT|unix.MS_RDONLY, "")
+		var mounted unix.Statfs_t
+		if isRootless() { // a user namespace must keep the restrictions of the host's mount
+			err = unix.Statfs(at, &mounted)
+		}
+		kept := uintptr(mounted.Flags) & (unix.MS_NOSUID | unix.MS_NODEV | unix.MS_NOEXEC)
+		return errors.Join(err, unix.Mount("", at, "", unix.MS_BIND|unix.MS_REMOUNT|unix.MS_RDONLY|kept, ""))
 	}
 	return nil
 }
@@ -257,10 +268,11 @@ func (f file) own() error {
 
 // overlayWorks tries whether dir can hold the upper layer of an overlay of "/".
 func overlayWorks(dir string) error {
-	if os.Geteuid() != 0 {
-		return fmt.Errorf("the playground requires root; run: sudo mainstay playground")
+	mode := os.FileMode(0o755)
+	if isRootless() { // no service has another ID, so no other user needs the power switch
+		mode = 0o700
 	}
-	if err := os.MkdirAll(dir, 0o755); err != nil {
+	if err := errors.Join(os.MkdirAll(dir, mode), checkOwner(dir)); err != nil {
 		return err
 	}
 	trial, err := os.MkdirTemp(dir, "node0-")
@@ -279,6 +291,7 @@ func overlayWorks(dir string) error {
 		if err := os.Mkdir(at, 0o755); err != nil {
 			return err
 		}
-		return overlay(trial, "", "/", at)
+		p := plan{Dir: trial, Skeleton: pick(isRootless(), at, "")}
+		return p.overlay("/", at)
 	})
 }

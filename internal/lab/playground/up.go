@@ -17,8 +17,15 @@ import (
 // It stays until it is interrupted, then removes everything; with detach a machine
 // room in the background stays instead.
 func Up(ctx context.Context, o Options, detach bool) error {
+	if err := o.checkRootless(); err != nil {
+		return err
+	}
 	o, err := o.defaults()
 	if err != nil {
+		return err
+	}
+	if os.Geteuid() != 0 {
+		_, err := task{Up: &o, Detach: detach}.delegate(nil, o.Out)
 		return err
 	}
 	if detach {

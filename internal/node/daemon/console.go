@@ -383,7 +383,8 @@ func nobody() *syscall.Credential {
 			id = uint32(n)
 		}
 	}
-	return &syscall.Credential{Uid: id, Gid: id, Groups: []uint32{}}
+	// In a playground without root, every user has ID 0, and the kernel forbids setgroups(2).
+	return &syscall.Credential{Uid: id, Gid: id, Groups: []uint32{}, NoSetGroups: id == 0}
 }
 
 func (c *Cluster) readAuthority() (any, error) {
