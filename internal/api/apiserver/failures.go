@@ -10,7 +10,7 @@ import (
 	"mainstay/ops"
 )
 
-// listFailures returns the selected records. Their nodes have redacted only the failed resource's own secrets.
+// listFailures returns the selected records, also without the passwords that were configured later.
 func (s *Server) listFailures(r *http.Request, q ops.ListFailures) ([]ops.FailureRecord, error) {
 	response, err := s.cluster.Do(r.Context(), UserOf(r), ops.ListFailures{})
 	if err != nil {

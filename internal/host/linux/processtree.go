@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"golang.org/x/sys/unix"
+
+	"mainstay/internal/text/redact"
 )
 
 // The limits of a process tree.
@@ -116,6 +118,9 @@ func formatCommandLine(text string) string {
 		}
 		if space := strings.IndexAny(arg, " \t\n"); space >= 0 && line != "" {
 			value := strings.IndexByte(arg[:space], '=') + 1
+			if value > 0 && !new(redact.Redactor).IsSecret(arg[:value-1]) {
+				value = 0 // the whole argument may be a password
+			}
 			arg = arg[:value] + "'" + arg[value:] + "'"
 		}
 		line += arg + " "

@@ -60,7 +60,8 @@ func fakeProc(t *testing.T, hanging string) (*snapshotter, func() []int) {
 		dir := fmt.Sprint(s.proc, "/", pid, "/")
 		pids, err = append(pids, pid), errors.Join(err, os.Mkdir(dir, 0o700))
 		for name, text := range map[string]string{"status": "Name:\tdb\nState:\tD (disk sleep)\nPPid:\t0\n",
-			"wchan": "nfs_wait", "cmdline": "db\x00--name=a b\x00", "stack": "[<0>] a+0x1/0x2\n[<0>] b+0x1/0x2 [nfs]\n"} {
+			"wchan": "nfs_wait", "cmdline": "db\x00--pw=a b\x00c=d e\x00",
+			"stack": "[<0>] a+0x1/0x2\n[<0>] b+0x1/0x2 [nfs]\n"} {
 			err = errors.Join(err, os.WriteFile(dir+name, []byte(text), 0o600))
 		}
 	}
@@ -78,7 +79,8 @@ func TestHangingProcessDoesNotHideTheOthers(t *testing.T) {
 	s, list := fakeProc(t, "1/cmdline")
 	s.timeout = 2 * time.Second
 	e := s.take(t.Context(), 0, list)
-	requireLines(t, e.Processes, "1 [disk sleep in nfs_wait] db\n  kernel stack: a < b\n2 [", "] db --name='a b'")
+	requireLines(t, e.Processes, "1 [disk sleep in nfs_wait] db\n  kernel stack: a < b\n2 [",
+		"] db --pw='a b' 'c=d e'")
 	requireLines(t, e.Missing, "6 more processes", "/proc was not read")
 }
 

@@ -67,10 +67,12 @@ func TestRecordIsRedactedAndBounded(t *testing.T) {
 	r, out := newRecorder()
 	lines := append(slices.Repeat([]string{strings.Repeat("long ", 999)}, 99), "\x1b[31mred\x1b]0;title\a",
 		strings.Repeat("x", maxLine-12)+" Sesame and more", "login Sesame2", "mysql -pSesame3", "token=Sesame4")
+	tree := slices.Clone(lines)
+	slices.Reverse(tree)
 	hang := make(chan struct{})
 	r.Observe(agent.Call{Rsc: "db:1", Op: "start", Params: []cib.Attr{{Name: "passwd", Value: "Sesame and more"}}},
 		agent.Result{RC: agent.GenericError}, host.Exited{Secrets: []string{"Sesame2"}, Evidence: &host.Evidence{
-			Processes: lines, Complete: func() host.Evidence { <-hang; return host.Evidence{Journal: lines} }}})
+			Processes: tree, Complete: func() host.Evidence { <-hang; return host.Evidence{Journal: lines} }}})
 	close(hang)
 	for _, pending := range []bool{true, false} {
 		f := <-out
@@ -86,14 +88,16 @@ func TestRecordsOutlastTheirNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n, dir := bustest.NewNetwork(protocol.Latest, 1, 2, 3), t.TempDir()
 		one, two, three := Open(n.Buses[1], t.TempDir()), Open(n.Buses[2], t.TempDir()), Open(n.Buses[3], dir)
+		n.State.CIB = cib.New("nvpair").With("name", "passwd").With("value", "Sesame")
 		n.Install(1, 2)
 		f := ops.FailureRecord{At: time.Now(), Resource: "db", Pending: true}
 		one.Publish("n1", f)
 		synctest.Wait()
-		f.Pending, f.Journal = false, []string{"why"}
+		f.Pending, f.Journal = false, []string{"why Sesame"}
 		time.AfterFunc(time.Second, func() { one.Publish("n1", f) })
 		require := func(who string, s *Store) {
-			if list := s.List(t.Context()); len(list) != 1 || list[0].Node != "n1" || list[0].Journal == nil {
+			if list := s.List(t.Context()); len(list) != 1 || list[0].Node != "n1" ||
+				!slices.Equal(list[0].Journal, []string{"why ******"}) {
 				t.Errorf("%s has %+v", who, list)
 			}
 		}
@@ -113,7 +117,7 @@ func TestRetention(t *testing.T) {
 	s := Open(bustest.NewBus(1, func([]byte) {}), t.TempDir())
 	for _, x := range []struct{ resources, want int }{{2, 2 * maxPerPlace}, {300, maxRecords}} {
 		for i := range 300 {
-			s.Publish("n1", ops.FailureRecord{At: time.Now(), Resource: fmt.Sprint(i % x.resources)})
+			s.publish("n1", ops.FailureRecord{At: time.Now(), Resource: fmt.Sprint(i % x.resources)})
 			s.disk.Wait(t.Context())
 		}
 		if files, _ := os.ReadDir(s.dir); len(files) != x.want || len(s.List(t.Context())) != x.want {

@@ -140,6 +140,7 @@ func removeColors(line string) string { return colorCode().ReplaceAllString(line
 func limit(f ops.FailureRecord) ops.FailureRecord {
 	f = f.MapText(limitLine)
 	f.Resource, f.Operation, f.Unit = limitLine(f.Resource), limitLine(f.Operation), limitLine(f.Unit)
+	slices.Reverse(f.Processes) // a tree keeps its beginning, and a log its end
 	for _, section := range []*[]string{&f.UnitResult, &f.Journal, &f.Output, &f.Processes, &f.Pressure, &f.Missing} {
 		size := 0
 		for i, line := range slices.Backward(*section) {
@@ -149,10 +150,11 @@ func limit(f ops.FailureRecord) ops.FailureRecord {
 			}
 		}
 	}
+	slices.Reverse(f.Processes)
 	return f
 }
 
-// limitLine cuts between words, because the API later redacts the passwords of other resources.
+// limitLine cuts between words, because the Store later redacts the passwords of other resources.
 func limitLine(line string) string {
 	line = strings.Map(func(c rune) rune {
 		if !unicode.IsPrint(c) {

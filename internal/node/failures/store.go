@@ -21,6 +21,7 @@ import (
 	"mainstay/internal/node/bus"
 	"mainstay/internal/node/platform"
 	"mainstay/internal/node/workqueue"
+	"mainstay/internal/text/redact"
 	"mainstay/member"
 	"mainstay/ops"
 )
@@ -41,7 +42,8 @@ type Store struct {
 	bus   *bus.Bus
 	dir   string
 	topic *bus.Topic[message]
-	disk  workqueue.Queue
+
+	outgoing, disk workqueue.Queue
 
 	mu        sync.Mutex
 	entries   []entry // newest first
@@ -91,7 +93,14 @@ func identify(f ops.FailureRecord) string {
 
 // Publish sends a record of this node or of a remote node to all members. It does not block.
 func (s *Store) Publish(node string, f ops.FailureRecord) {
-	f = limit(f)
+	s.outgoing.TryAdd(func() { s.publish(node, f) })
+}
+
+// publish redacts the passwords of other resources, which may have left the CIB when the record is read.
+func (s *Store) publish(node string, f ops.FailureRecord) {
+	var secrets redact.Redactor
+	secrets.Learn(s.bus.State().CIB)
+	f = limit(f.MapText(secrets.Text))
 	f.Node = node
 	s.mu.Lock()
 	defer s.mu.Unlock()
