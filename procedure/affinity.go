@@ -16,7 +16,7 @@ func reliesOnAffinity(root *cib.Elem) bool {
 	return slices.ContainsFunc(resolve.AsWritten(root).Affinities(), func(a resolve.Affinity) bool {
 		return slices.ContainsFunc(a.With, func(r *resolve.Resource) bool {
 			w, _ := workload.FindType(r.Elem().Get("type"))
-			return w.Kind != "" || isPromotable(r)
+			return w.Kind != "" && w.Kind != workload.Nginx || isPromotable(r)
 		})
 	})
 }

@@ -8,6 +8,8 @@ import (
 	"context"
 	"errors"
 	"time"
+
+	"mainstay/internal/pure/workload"
 )
 
 // Tag ties a request to its completion. The node's loop chooses it.
@@ -84,6 +86,8 @@ type Cmd struct {
 	Secrets []string
 	// About names what the command is about, for Stirred.
 	About string
+	// Watch, if not nil, replaces the server whose exit is reported as Stirred.
+	Watch *workload.Watch
 	// RunID, if not empty, has the program outlive the daemon, and its result kept until the next such
 	// command with the same About. With Collect nothing is started: Exited has the result of the
 	// earlier daemon's command with that RunID, or ErrNoProcess. Such a command cannot be killed.

@@ -19,6 +19,7 @@ type SecretReader = secret.Reader
 func (r *Runner) Command(c agent.Call) (host.Cmd, error) {
 	cmd, err := r.command(c)
 	cmd.RunID, cmd.Collect, cmd.Examine = c.RunID, c.Collect, WantsEvidence(c)
+	cmd.Watch = chooseWatch(c)
 	names := secret.Of(c.Params)
 	if err != nil || len(names) == 0 {
 		return cmd, err

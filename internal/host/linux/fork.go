@@ -1,6 +1,7 @@
 package linux
 
 import (
+	"context"
 	"runtime"
 	"time"
 
@@ -34,7 +35,7 @@ func (m *Machine) Fork(start func() error) error { return m.procs.forks.do(start
 // awaitEnd waits until a child has ended, and does not reap it. It prefers Go's poller: a thread
 // that waits in a system call holds its processor for up to 20 ms.
 func awaitEnd(pid int) {
-	if ended(pid) {
+	if ended(context.Background(), pid) {
 		return
 	}
 	for unix.Waitid(unix.P_PID, pid, nil, unix.WEXITED|unix.WNOWAIT, nil) == unix.EINTR {

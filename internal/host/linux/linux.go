@@ -58,6 +58,7 @@ type Machine struct {
 	popped  int       // completions that Next took from the queue since it looked for packets
 
 	diversion diversion
+	servers   *serverWatches
 
 	restoreOrdering func() // see reorderInherited; nil unless this process is a unit
 }
@@ -85,6 +86,7 @@ func New(cfg Config) (*Machine, error) {
 	m.procs = newProcs(m.queue.put, cfg.Grace, &units{jobs: cfg.Jobs, dir: cfg.Units, own: cmp.Or(cfg.Unit, daemonUnit), log: cfg.Log})
 	m.procs.runs = openRuns(cfg.Runs, cfg.Log)
 	m.procs.agents = locateAgentRecords(cfg.Runs, cfg.StateDir)
+	m.servers = newServerWatches(m.queue.put)
 	m.dog = newWatchdog(cfg.Watchdog, cfg.WatchdogMark, boottime, cfg.Log)
 	m.watch = newWatch(m.queue.put, cfg.Log)
 	if err := m.SetLinks(cfg.Binds); err != nil {
@@ -105,6 +107,7 @@ func (m *Machine) Close() {
 	m.procs.units.release()
 	m.procs.loaded.close()
 	m.watch.close()
+	m.servers.close()
 	for _, l := range m.links {
 		l.close()
 	}
@@ -154,7 +157,12 @@ func (m *Machine) Keep(tag host.Tag, name string, data []byte) { m.later.write(t
 func (m *Machine) Remove(name string) { m.disk.remove(name) }
 
 // Start implements host.Proc.
-func (m *Machine) Start(tag host.Tag, c host.Cmd) { m.procs.start(tag, c) }
+func (m *Machine) Start(tag host.Tag, c host.Cmd) {
+	if c.Watch != nil {
+		m.servers.replace(c.About, *c.Watch)
+	}
+	m.procs.start(tag, c)
+}
 
 // Preload implements host.Proc.
 func (m *Machine) Preload(c host.Cmd, within time.Duration) { go m.procs.preload(c, within) }

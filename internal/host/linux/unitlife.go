@@ -26,7 +26,7 @@ func (p *procs) watchLife(unit, about, action string) {
 		m := &manager{life: context.Background()}
 		defer m.close()
 		pid := m.mainProcess(unit)
-		if pid == 0 || !ended(pid) {
+		if pid == 0 || !ended(m.life, pid) {
 			return
 		}
 		// systemd has to have noticed, or the unit would still look well.
@@ -77,14 +77,15 @@ func (m *manager) mainProcess(unit string) int {
 }
 
 // ended waits for the end of any process. It returns false if it cannot: before Linux 5.10,
-// or in a container that forbids pidfd_open(2).
-func ended(pid int) bool {
+// in a container that forbids pidfd_open(2), or once ctx has ended.
+func ended(ctx context.Context, pid int) bool {
 	fd, err := unix.PidfdOpen(pid, unix.PIDFD_NONBLOCK)
 	if err != nil {
 		return err == unix.ESRCH
 	}
 	f := os.NewFile(uintptr(fd), "process")
 	defer f.Close()
+	defer context.AfterFunc(ctx, func() { f.Close() })()
 	conn, err := f.SyscallConn()
 	if err != nil {
 		return false

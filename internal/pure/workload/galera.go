@@ -15,7 +15,7 @@ const wsrepStatus = "SHOW GLOBAL STATUS WHERE Variable_name IN " +
 func galera() Workload {
 	shipped := func(provider, name string) Agent {
 		return Agent{Providers: from(provider), Type: name, Timing: databaseTiming(), Records: RecordsAlways,
-			Peers: true, check: checkShippedGalera, login: sqlLogin("mariadb", "replication", "test")}
+			Peers: true, check: checkShippedGalera, login: sqlLogin("mariadb", "replication", "test"), watch: watchGalera}
 	}
 	mirantis := shipped("mirantis", "mysql")
 	mirantis.Promotable, mirantis.Demotion, mirantis.check = MySQL, DemotionReal, checkMirantis
@@ -24,7 +24,8 @@ func galera() Workload {
 		Kind: Galera,
 		Agents: []Agent{
 			{Providers: from("heartbeat"), Type: "galera", Timing: databaseTiming(), Demotion: DemotionReal,
-				Records: RecordsNever, Peers: true, check: checkHeartbeatGalera, login: sqlLogin("mysql", "check")},
+				Records: RecordsNever, Peers: true, check: checkHeartbeatGalera, login: sqlLogin("mysql", "check"),
+				watch: watchGalera},
 			shipped("mainstay", "galera"), shipped("fuel", "mysql-wss"), mirantis,
 		},
 		Processes:      server.Processes,

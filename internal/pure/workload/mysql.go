@@ -11,7 +11,8 @@ const MySQL Kind = "mysql"
 func mySQL() Workload {
 	agent := func(name string) Agent {
 		return Agent{Providers: from("heartbeat"), Type: name, Timing: databaseTiming(), Elects: name == "mariadb",
-			Demotion: DemotionByNotification, check: checkMySQL, login: sqlLogin("mysql", "replication", "test")}
+			Demotion: DemotionByNotification, check: checkMySQL, login: sqlLogin("mysql", "replication", "test"),
+			watch: watchMySQL}
 	}
 	const settings = wsrepStatus + " SHOW GLOBAL VARIABLES LIKE 'rpl_semi_sync%';"
 	return Workload{

@@ -19,9 +19,10 @@ func postgreSQL() Workload {
 		HasPrimary: true,
 		Agents: []Agent{
 			{Providers: from("heartbeat"), Type: "pgsql", Timing: databaseTiming(), Demotion: DemotionReal,
-				ProbeClaimsRole: true, check: checkPgsql, login: pgsqlServer},
+				ProbeClaimsRole: true, check: checkPgsql, login: pgsqlServer, watch: watchPostgres},
 			{Providers: from("heartbeat"), Type: "pgsqlms", Timing: databaseTiming(), Demotion: DemotionReal,
-				PermanentScores: true, PrimaryScore: "1001", ProbeClaimsRole: true, check: checkPAF, login: pafServer},
+				PermanentScores: true, PrimaryScore: "1001", ProbeClaimsRole: true,
+				check: checkPAF, login: pafServer, watch: watchPostgres},
 		},
 		Processes:      []string{"postgres", "postmaster"},
 		NodeAttributes: []string{"*-data-status"},

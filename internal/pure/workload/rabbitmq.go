@@ -14,9 +14,10 @@ func rabbitMQ() Workload {
 	return Workload{
 		Kind: RabbitMQ,
 		Agents: []Agent{
-			{Providers: from("rabbitmq"), Type: "rabbitmq-server", Timing: millis(5000, 3000, 300, 0), login: login},
+			{Providers: from("rabbitmq"), Type: "rabbitmq-server", Timing: millis(5000, 3000, 300, 0), login: login,
+				watch: watchRabbitMQ},
 			{Providers: from("heartbeat"), Type: "rabbitmq-cluster", Timing: millis(8000, 4000, 500, 0), Peers: true,
-				check: checkRabbitMQ, login: login},
+				check: checkRabbitMQ, login: login, watch: watchRabbitMQ},
 			{Providers: from("heartbeat", "rabbitmq"), Type: "rabbitmq-server-ha", Timing: millis(8000, 4000, 500, 2000),
 				check: checkRabbitMQ, login: login},
 		},

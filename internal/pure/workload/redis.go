@@ -12,7 +12,7 @@ func redis() Workload {
 		Kind:       Redis,
 		HasPrimary: true,
 		Agents: []Agent{{Providers: from("heartbeat"), Type: "redis", Timing: millis(1000, 1000, 50, 1000),
-			Demotion: DemotionReal, ProbeClaimsRole: true, check: checkRedis, login: redisServer}},
+			Demotion: DemotionReal, ProbeClaimsRole: true, check: checkRedis, login: redisServer, watch: watchRedis}},
 		Processes:  []string{"redis-server"},
 		Properties: []string{"*_REPL_INFO"},
 		Rankings:   []string{"*_REPL_INFO"},

@@ -74,6 +74,7 @@ type Agent struct {
 
 	check func(Instance) (Check, bool)
 	login func(Params) Server // how a client on another node connects
+	watch func(param func(string) string) Watch
 }
 
 // Timing is the order of magnitude of an agent's operations on an idle machine. It is not measured.
@@ -105,7 +106,7 @@ func All() []Workload { return catalog() }
 
 var catalog = sync.OnceValue(func() []Workload {
 	return []Workload{postgreSQL(), mySQL(), galera(), redis(), rabbitMQ(), drbd(), hana(), db2(), ovn(), colo(),
-		availabilityGroup(), sapInstance(), conntrackd(), stateful()}
+		availabilityGroup(), sapInstance(), conntrackd(), stateful(), nginx()}
 })
 
 // Get returns the record of a kind, which is empty if the kind is unknown.
