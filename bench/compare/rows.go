@@ -45,6 +45,8 @@ func allRows() []row {
 		{"off-suspicion", false, keepalived(), suspicion, timeFailovers(cutPower), seconds("power cut, with `move-on-suspicion`")},
 		{"hang-suspicion", true, keepalived(), suspicion, timeFailovers(hang), seconds("a node hangs, with `move-on-suspicion`")},
 		{"queue", false, pacemaker(), address, timeRecoveryBehindStarts, seconds("the address is deleted while 20 starts of 10 s are queued → it answers again")},
+		crashRow(postgres()),
+		crashRow(redis()),
 		{"cold", true, pacemaker(), ten, timeColdStarts, seconds("cold start of three nodes → everything runs")},
 		{"idle", true, pacemaker(), ten, measureIdleCost, []figure{
 			{"idle node: CPU of one core", "%", 2}, {"idle node: resident memory", "MiB", 0}, {"idle node: processes", "", 0}}},
