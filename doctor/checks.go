@@ -146,7 +146,9 @@ func listNodeWarnings() []record {
 			"`/etc/fstab` mounts the cluster's storage, or your own check cannot be run."},
 		{ForgottenBan, ":RESOURCE:NODE", "A ban from `resource ban` or `resource move` has no end date."},
 		{FailCount, ":RESOURCE:NODE", "The resource's fail count prevents it from running on the node."},
-		{MonitorMissing, ":RESOURCE:ROLE", "A promotable resource has no recurring monitor for the role."},
+		{restartLoop, ":RESOURCE:NODE", "The resource has [failed there](resources.md#repeated-failures) at least " +
+			"three times, most recently within 10 minutes."},
+		{MonitorMissing, ":RESOURCE[:ROLE]", "A resource, or a role of a promotable one, has no recurring monitor."},
 		{TightTimeout, ":RESOURCE:OPERATION", "The operation took more than 80% of its timeout."},
 		{ConfigDiffers, "", "The members use [different configuration files](#a-node-that-missed-a-reload)."},
 		{ConfigNotLoaded, ":NODE", "The configuration file differs from the settings in use."},

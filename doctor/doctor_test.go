@@ -102,6 +102,15 @@ func (c *cluster) rewrite(old, replacement string) {
 	c.state.CIB = root
 }
 
+// countCrashes records three failures of web on n2.
+func (c *cluster) countCrashes(last string) {
+	const end = `</node_state><node_state id="3"`
+	c.rewrite(end, `<transient_attributes id="2"><instance_attributes id="s">`+
+		`<nvpair id="f" name="fail-count-web#monitor_10000" value="3"/>`+
+		`<nvpair id="t" name="last-failure-web#monitor_10000" value="`+last+`"/>`+
+		`</instance_attributes></transient_attributes>`+end)
+}
+
 // failStop runs the next transition, in which the stop of a resource fails.
 func (c *cluster) failStop(id string) {
 	in := sched.Input{CIB: c.state.CIB, Now: now}
@@ -255,17 +264,22 @@ func TestFindings(t *testing.T) {
 		{"agent missing on the first target", power + web + "location next web 50: n2", func(c *cluster) { c.hosts["n2"] = host{"agent nginx"} },
 			"failover-uncertain:n3 agent-missing:n2:ocf:heartbeat:nginx", "unknown"},
 		{"agent missing where it is banned", power + web + "location never web -inf: n2", func(c *cluster) { c.hosts["n2"] = host{"agent nginx"} }, "", "ok"},
-		{"units and secrets", power + web + "primitive db systemd:db\nprimitive app ocf:x:y params pw=\"lrm://\"\nlocation a db 10: n1\nlocation b app 10: n1\nlocation c db 5: n3\nlocation d app 5: n3",
+		{"units and secrets", power + web + "primitive db systemd:db op monitor interval=9\nprimitive app ocf:x:y params pw=\"lrm://\" op monitor interval=9\nlocation a db 10: n1\nlocation b app 10: n1\nlocation c db 5: n3\nlocation d app 5: n3",
 			func(c *cluster) { c.hosts["n1"], c.hosts["n2"] = host{"enabled db"}, host{"unit db", "secret app"} },
 			"unit-missing:n2:db secret-missing:n2:app:pw unit-enabled:n1:db", "ok"},
 		{"bans", power + web + "location cli-ban-web-on-n1 web -inf: n1", func(c *cluster) {
 			c.rewrite(`</node_state><node_state id="3"`, `<transient_attributes id="2"><instance_attributes id="s">`+
 				`<nvpair id="f" name="fail-count-web#start_0" value="INFINITY"/></instance_attributes></transient_attributes></node_state><node_state id="3"`)
 		}, "no-failover:web forgotten-ban:web:n1 fail-count:web:n2", "down"},
-		{"nothing runs on an unfenceable node", `primitive power stonith:fence_x params pcmk_host_list="n1 n2"` + "\nprimitive a ocf:x:y\nlocation l a 10: n1", nil, "unfenceable:n3", "unknown"},
+		{"nothing runs on an unfenceable node", `primitive power stonith:fence_x params pcmk_host_list="n1 n2"` + "\nprimitive a ocf:x:y op monitor interval=9\nlocation l a 10: n1",
+			nil, "unfenceable:n3", "unknown"},
 		{"a promoted instance restarts", power + web + "primitive db ocf:x:y op monitor interval=10s op monitor interval=9s role=Promoted\n" +
 			"clone dbs db meta promotable=true notify=true\nlocation lead dbs role=Promoted 100: n1\nlocation next dbs role=Promoted 10: n2\norder o Mandatory: web dbs", nil, "", "ok"},
 		{"one monitor for two roles", power + "primitive db ocf:x:y op monitor interval=10s\nclone dbs db meta promotable=true", nil, "monitor-missing:db:Promoted", "ok"},
+		{"no monitor", power + web + "primitive a ocf:x:y\nprimitive off ocf:x:y meta target-role=Stopped\n" +
+			"primitive b ocf:x:y op monitor interval=10s enabled=false", nil, "monitor-missing:a monitor-missing:b", "ok"},
+		{"restart loop", power + web, func(c *cluster) { c.countCrashes("1699999990") }, "restart-loop:web:n2", "ok"},
+		{"old failures", power + web, func(c *cluster) { c.countCrashes("1699990000") }, "", "ok"},
 		{"slow start", power + web + "op_defaults timeout=10s", func(c *cluster) { c.rewrite(`exec-time="0"`, `exec-time="9000"`) },
 			"tight-timeout:power:start tight-timeout:web:monitor tight-timeout:web:start", "ok"},
 		{"slow start with a longer timeout", power + web + "op_defaults timeout=1min", func(c *cluster) { c.rewrite(`exec-time="0"`, `exec-time="19000"`) }, "", "ok"},

@@ -98,9 +98,9 @@ func recoveryCases() []findingCase {
 			c.load("location new dbs role=Promoted 99: n2")
 			c.settle()
 		}, "", "ok"},
-		{"replicas have no score yet", power + redis + unpromotable + "#uname ne n3\nprimitive ip ocf:x:y\ncolocation c inf: ip dbs:Promoted",
+		{"replicas have no score yet", power + redis + unpromotable + "#uname ne n3\nprimitive ip ocf:x:y op monitor interval=9\ncolocation c inf: ip dbs:Promoted",
 			replica("n1", ops.ReplicaBroken, true), "", "down"},
-		{"only one Galera member is synced", power + "primitive db ocf:mainstay:galera\nclone dbs db", func(c *cluster) {
+		{"only one Galera member is synced", power + "primitive db ocf:mainstay:galera op monitor interval=9\nclone dbs db", func(c *cluster) {
 			c.reportReplicas(map[string]ops.Replica{"n1": {State: ops.ReplicaBroken}, "n2": {State: ops.ReplicaBroken}})
 		}, "data-at-risk:dbs replica-broken:dbs:n1 replica-broken:dbs:n2", "unknown"},
 
@@ -109,13 +109,16 @@ func recoveryCases() []findingCase {
 			c.rewrite(`score="-INFINITY"`, `score="0"`)
 			c.fail("web_monitor_0", "2")
 		}, "resource-down:web", "ok"},
-		{"a member of a group is down", power + web + nowhere + "primitive ip ocf:x:y\ngroup g ip web", nil, "resource-down:g", "ok"},
+		{"a member of a group is down", power + web + nowhere + "primitive ip ocf:x:y op monitor interval=9\ngroup g ip web",
+			nil, "resource-down:g", "ok"},
 		{"about to start", power, func(c *cluster) { c.load(web) }, "", "ok"},
 		{"failed, and about to restart", power + web, func(c *cluster) { c.fail("web_monitor_10000", "7") }, "", "ok"},
 		{"disabled", power + "primitive web ocf:x:y meta target-role=Stopped", nil, "", "ok"},
-		{"unmanaged", power + "primitive web ocf:x:y meta is-managed=false", nil, "", "ok"},
-		{"a clone with spare instances", power + "primitive a ocf:x:y\nclone as a meta clone-max=5", nil, "", "ok"},
-		{"at a standby site", power + web + "rsc_ticket t site: web\nprimitive ip ocf:x:y\ncolocation c inf: ip web", nil, "", "ok"},
+		{"unmanaged", power + "primitive web ocf:x:y op monitor interval=9 meta is-managed=false", nil, "", "ok"},
+		{"a clone with spare instances", power + "primitive a ocf:x:y op monitor interval=9\nclone as a meta clone-max=5",
+			nil, "", "ok"},
+		{"at a standby site", power + web + "rsc_ticket t site: web\nprimitive ip ocf:x:y op monitor interval=9\ncolocation c inf: ip web",
+			nil, "", "ok"},
 		{"outside its hours", power + web + "location hours web rule -inf: date lt 2040-01-01", nil, "", "ok"},
 		{"everything is stopped", power + web + "property stop-all-resources=true", nil, "maintenance:stop-all-resources", "ok"},
 		{"awaiting promotion", power + redis + unpromotable + "defined #uname", nil, "", "ok"},
@@ -171,7 +174,7 @@ func TestFailedDrillVoidsAProof(t *testing.T) {
 }
 
 func TestConfidence(t *testing.T) {
-	const group = "primitive ip ocf:x:y\nprimitive db ocf:x:y\ngroup g ip db\nlocation a g 100: n3\nlocation b g 50: n1\n"
+	const group = "primitive ip ocf:x:y op monitor interval=9\nprimitive db ocf:x:y op monitor interval=9\ngroup g ip db\nlocation a g 100: n3\nlocation b g 50: n1\n"
 	custom := strings.Replace(redis, "heartbeat:redis", "x:y", 1)
 	complete := map[string]ops.Inspection{"ip": {Complete: true}, "db": {Complete: true}}
 	for _, x := range []struct {

@@ -36,7 +36,7 @@ func TestDeliberateChoicesAreNotes(t *testing.T) {
 		{web + "location drbd-fence-by-handler-r0" + onlyN3, nil, "critical no-failover:web"},
 		{web + "location cli-ban-web" + onlyN3, nil, "critical no-failover:web"},
 		{web + "location l web rule -inf: #uname ne n3 and not_defined pingd", nil, "critical no-failover:web"},
-		{web + "location pin" + onlyN3 + "primitive a ocf:x:y\ncolocation c inf: a web", nil,
+		{web + "location pin" + onlyN3 + "primitive a ocf:x:y op monitor interval=9\ncolocation c inf: a web", nil,
 			"critical no-failover:a note no-failover:web"},
 		{web, func(c *cluster) { c.addProblem(2, ops.Tuning) }, "note drift:n2:web"},
 		{redis, delay("n2", ops.ReplicaBehind), "note replica-behind:dbs:n2"},

@@ -49,8 +49,8 @@ func formatBanRemedy(ban *cib.Elem) string {
 
 func (d *diagnosis) checkOperations() {
 	for _, r := range d.config.Resources() {
-		if r.Elem().Name() == "primitive" && isPromotable(r) && !r.Disabled() {
-			d.checkRoleMonitors(r)
+		if r.Elem().Name() == "primitive" && !r.IsFenceDevice() && !r.Disabled() {
+			d.checkMonitors(r)
 		}
 	}
 	durations := insight.Durations(d.state.CIB)
@@ -86,7 +86,7 @@ func isPromotable(r *resolve.Resource) bool {
 	return false
 }
 
-func (d *diagnosis) checkRoleMonitors(r *resolve.Resource) {
+func (d *diagnosis) checkMonitors(r *resolve.Resource) {
 	monitored := map[string]bool{}
 	for _, op := range r.Operations() {
 		switch {
@@ -96,6 +96,13 @@ func (d *diagnosis) checkRoleMonitors(r *resolve.Resource) {
 		default:
 			monitored[option.Unpromoted] = true
 		}
+	}
+	if !isPromotable(r) {
+		if !monitored[option.Unpromoted] {
+			d.report(MonitorMissing, r.ID, r.ID+" has no recurring monitor", "The cluster does not detect when it fails.",
+				fmt.Sprintf(`Run "mainstay crm configure monitor %s 30s", or enable its monitor.`, r.ID))
+		}
+		return
 	}
 	for _, role := range []string{option.Promoted, option.Unpromoted} {
 		if !monitored[role] {

@@ -7,8 +7,10 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/cib/resolve"
 	"mainstay/galera"
 	"mainstay/internal/pure/forecast"
+	"mainstay/internal/pure/restartloop"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/sched/whatif"
@@ -87,6 +89,12 @@ func (x *explainer) resource(id string) ops.Explanation {
 	out := x.part(top, false)
 	x.answer(top, &out)
 	out.Notes = append(out.Notes, slices.Concat(x.remarks(top, out.Why), x.carrier(top))...) // never nil: the console needs a list
+	for _, l := range restartloop.List(x.r.Status, resolve.New(x.in.CIB, x.in.Now), x.in.Now) {
+		if find([]*status.Resource{top}, l.Resource) != nil {
+			text := l.Text + ". " + strings.TrimSuffix(l.Consequence, ".")
+			out.Notes = append(out.Notes, ops.Remark{Text: text, Remedy: l.Remedy})
+		}
+	}
 	for _, s := range galera.Standstills(x.in.CIB) {
 		if find([]*status.Resource{top}, s.Resource) != nil {
 			out.Notes = append(out.Notes, ops.Remark{Text: s.Resource + ": " + s.Why(), Remedy: s.Cure()})

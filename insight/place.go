@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/cib/resolve"
+	"mainstay/internal/pure/restartloop"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/sched/report"
@@ -63,9 +65,13 @@ func (x *explainer) changingRole(r *status.Resource) string {
 
 // threshold says why a failure did not move a resource off its node.
 func (x *explainer) threshold(f *status.Failure) string {
+	limit := restartloop.MoveAfter(resolve.New(x.in.CIB, x.in.Now).Resource(plainID(f.Resource)).Meta())
 	for _, c := range x.r.Status.FailCounts {
 		switch {
 		case c.Resource != f.Resource || c.Node != f.Node || c.Count == 0:
+		case limit > 0:
+			return fmt.Sprintf("; its fail count there is %d, and from %d it moves if it can (move-after-failures)",
+				c.Count, limit)
 		case c.Threshold == 0 || c.Threshold >= cib.Infinity:
 			return "; these failures never move the resource to another node, because migration-threshold is not set"
 		case c.Count < c.Threshold:

@@ -16,13 +16,17 @@ func remember(p *planner) (*Result, *trace) {
 	p.unpacker.ReadResources(nil)
 	if !p.traceable() {
 		p.unpackState()
-		return p.finish(), nil
+		res := p.finish()
+		return p.revise(res, p.suggest(res)), nil
 	}
 	i := &islands{p: p, t: &trace{}}
 	i.begin()
 	p.unpackState()
 	i.afterStatus()
 	res := p.finish()
+	if s := p.suggest(res); !s.isEmpty() {
+		return p.revise(res, s), nil
+	}
 	return res, i.keep()
 }
 

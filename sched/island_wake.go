@@ -26,6 +26,9 @@ func follow(p *planner, t *trace) (*Result, *trace) {
 		return nil, nil
 	}
 	res := p.finish()
+	if !p.suggest(res).isEmpty() { // trials compare whole plans
+		return nil, nil
+	}
 	res.Graph.Actions = i.actions()
 	return res, i.keep()
 }

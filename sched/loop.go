@@ -31,6 +31,7 @@ func (p *planner) finish() *Result {
 	}
 	again := newPlan(p.in, p.memory, p.Scratch)
 	again.maker.Stay, again.maker.AtOnce = stay, true
+	again.adjusted = p.adjusted
 	again.unpack()
 	if other := again.plan(); len(other.Graph.Loop()) == 0 {
 		other.Warnings = p.Warnings

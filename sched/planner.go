@@ -69,7 +69,8 @@ func (s *Planner) Schedule(in Input) *Result {
 func (s *Planner) all(in Input) *Result {
 	p := s.newPlan(in)
 	p.unpack()
-	return p.finish()
+	res := p.finish()
+	return p.revise(res, p.suggest(res))
 }
 
 // Unpack only works out the state of the cluster.

@@ -29,6 +29,8 @@ type planner struct {
 	memory *memory
 	tour   tour
 
+	adjusted adjustments // see trial.go
+
 	settings *setting.Reader
 	agenda   *agenda.Agenda
 	prefs    *preference.Preferences
@@ -135,6 +137,8 @@ func (p *planner) beforePlacement() {
 	p.tour.constraints(p.binder.Read)
 	p.prefs.ApplyLocations()
 	p.binder.MarkFailures()
+	p.eachSpot(p.adjusted.avoided, p.avoid)
+	p.eachSpot(p.adjusted.forgiven, p.forgive)
 	p.binder.ApplyStickiness()
 	p.eachTop(constraint.ApplyExclusive)
 	p.eachTop(p.binder.Imply)
@@ -144,6 +148,7 @@ func (p *planner) beforePlacement() {
 // afterPlacement makes the actions.
 func (p *planner) afterPlacement() {
 	p.judge.CheckPlaced()
+	p.clearForRetries()
 	p.maker.ProbeAll()
 	p.maker.ForgetRemoved()
 	p.eachTop(p.maker.Create)

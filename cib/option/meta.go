@@ -32,6 +32,8 @@ const (
 	TrustPowerState          Bool     = "trust-power-state"
 	MigrationThreshold       Score    = "migration-threshold"
 	FailureTimeout           Duration = "failure-timeout"
+	MoveAfterFailures        Count    = "move-after-failures"
+	RetryStartAfter          Duration = "retry-start-after"
 	MultipleActive           Choice   = "multiple-active"
 	AllowMigrate             Bool     = "allow-migrate"
 	AllowUnhealthyNodes      Bool     = "allow-unhealthy-nodes"
@@ -76,6 +78,12 @@ func resourceAttributes() []Spec {
 			Help: "number of failures after which the resource is moved off a node"},
 		{Name: string(FailureTimeout), Type: TypeDuration, Default: "0",
 			Help: "time after which failures expire; 0: never"},
+		{Name: string(MoveAfterFailures), Type: TypeInt, Default: "0",
+			Help: "number of failures after which the resource leaves a node if it can run on another; 0: never; " +
+				"migration-threshold overrides it"},
+		{Name: string(RetryStartAfter), Type: TypeDuration, Default: "0",
+			Help: "time after which a failed start is retried if the resource has no other node; 0: never; " +
+				"failure-timeout overrides it"},
 		{Name: string(MultipleActive), Type: TypeChoice, Default: "stop_start",
 			Choices: []string{"block", "stop_only", "stop_start", "stop_unexpected"},
 			Help:    "how to recover a resource that is found active on several nodes: block, stop_only, stop_start or stop_unexpected"},

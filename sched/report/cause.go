@@ -63,7 +63,8 @@ const (
 	CauseTicketStandby
 	CauseRoleTicketStandby
 
-	CauseFenceLoop // its failures there got the node fenced
+	CauseFenceLoop   // its failures there got the node fenced
+	CauseRestartLoop // move-after-failures
 
 	causes // how many there are
 )
@@ -129,7 +130,8 @@ var meanings = [causes]meaning{
 	CauseTicketStandby:     {"ticket", "the ticket is in standby"},
 	CauseRoleTicketStandby: {"ticket", "the ticket for the promoted role is in standby"},
 
-	CauseFenceLoop: {"failures", "it is held after its failures got the node fenced"},
+	CauseFenceLoop:   {"failures", "it is held after its failures got the node fenced"},
+	CauseRestartLoop: {"failures", "it, or a clone that it needs, keeps failing there"},
 }
 
 // String is the coarse word for a cause.
@@ -142,7 +144,7 @@ func (c Cause) String() string {
 
 // Failure tells whether a cause is that something failed.
 func (c Cause) Failure() bool {
-	return c >= CauseThreshold && c <= CauseFailStop || c == CauseFenceLoop
+	return c >= CauseThreshold && c <= CauseFailStop || c == CauseFenceLoop || c == CauseRestartLoop
 }
 
 // Node tells whether a cause is the state of a node, which keeps everything off it.

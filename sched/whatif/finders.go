@@ -37,7 +37,7 @@ func finderOf(c report.Cause) *finder {
 	case report.CauseTarget, report.CauseUnmanaged, report.CauseChanged:
 		return wishes
 	case report.CauseThreshold, report.CauseHardError, report.CauseFatalError, report.CauseProbeFailed, report.CauseStopFailed, report.CauseFailMove,
-		report.CauseFailStop, report.CauseStopFirst, report.CauseFenceLoop:
+		report.CauseFailStop, report.CauseStopFirst, report.CauseFenceLoop, report.CauseRestartLoop:
 		return failures
 	case report.CauseLocation, report.CauseRoleLocation:
 		return locations

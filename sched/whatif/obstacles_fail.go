@@ -10,6 +10,7 @@ import (
 	"mainstay/cib"
 	"mainstay/cib/option"
 	"mainstay/internal/pure/evidence"
+	"mainstay/internal/pure/restartloop"
 	"mainstay/sched/report"
 	"mainstay/status"
 )
@@ -102,6 +103,10 @@ func (q *question) count(id string) string {
 	for _, r := range q.base.Reasons {
 		if base(r.Resource) == id && (r.Kind == report.CauseFailStop || r.Kind == report.CauseFailMove) {
 			out = "; " + r.Sentence()
+		}
+		if base(r.Resource) == id && r.Kind == report.CauseRestartLoop && out == "" {
+			out = fmt.Sprintf("; it avoids %s for %.0f minutes after its latest failure there (move-after-failures)",
+				r.Node, restartloop.Window.Minutes())
 		}
 	}
 	q.base.Status.Within(id, func(r *status.Resource) {

@@ -56,6 +56,10 @@ func TestInitAndJoin(t *testing.T) {
 		"mainstay", "configure", "load", "-", "--wait", "--timeout", "30s"); err != nil {
 		t.Fatal(err)
 	}
+	if text := g.run(t, "node3", "mainstay", "configure", "show"); !strings.Contains(text, "move-after-failures=3") ||
+		!strings.Contains(text, "retry-start-after=60s") {
+		t.Errorf("the defaults of a new cluster are missing:\n%s", text)
+	}
 	on := strings.TrimSpace(g.run(t, "node3", "mainstay", "resource", "locate", "d"))
 	g.run(t, "node3", "mainstay", "node", "standby", on, "--wait")
 	if now := strings.TrimSpace(g.run(t, "node1", "mainstay", "resource", "locate", "d")); now == on || now == "" {

@@ -23,8 +23,10 @@ func TestStandbyFaults(t *testing.T) {
 	}
 	g.put(t, "node1", "/srv/san/site/a.conf", "server { listen 8080; }\n")
 	g.load(t, `primitive power stonith:fence_playground
-primitive files ocf:heartbeat:Filesystem params device=/srv/san/site directory=/srv/site fstype=none options=bind
-primitive site systemd:site
+primitive files ocf:heartbeat:Filesystem params device=/srv/san/site directory=/srv/site fstype=none options=bind \
+  op monitor interval=1h
+primitive site systemd:site \
+  op monitor interval=1h
 group web files site
 location home web 100: node1
 location votes-only files -inf: node3
@@ -63,8 +65,10 @@ location votes-only files -inf: node3
 		g.sh(t, n, "ip link add svc up type veth peer name end && ip link set end up && ip addr add 192.0.2.%d/24 dev svc", i+1)
 	}
 	g.sh(t, "node2", "ip route add blackhole 198.51.100.0/24")
-	g.load(t, `primitive near ocf:heartbeat:IPaddr2 params ip=10.107.2.240 cidr_netmask=24
-primitive far ocf:heartbeat:IPaddr2 params ip=192.0.2.240 cidr_netmask=24
+	g.load(t, `primitive near ocf:heartbeat:IPaddr2 params ip=10.107.2.240 cidr_netmask=24 \
+  op monitor interval=1h
+primitive far ocf:heartbeat:IPaddr2 params ip=192.0.2.240 cidr_netmask=24 \
+  op monitor interval=1h
 group ips near far
 location ips-home ips 100: node1
 `)

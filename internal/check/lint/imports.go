@@ -27,7 +27,7 @@ func pureLayers() order {
 		{"agent", "conf", "internal/pure/ownership"},
 		{"graph", "status", "internal/pure/fenceloop"},
 		{"ops"},
-		{"reach", "internal/pure/evidence", "internal/pure/switchover"},
+		{"reach", "internal/pure/evidence", "internal/pure/switchover", "internal/pure/restartloop"},
 		{"internal/pure/primary"},
 		{"ring", "group", "quorum", "qdevice", "replica", "sched", "transit", "lrm", "fence", "attr", "alert", "availability",
 			"sbd", "ticket", "drbd", "galera", "ovndb", "intent", "view", "blueprint", "heartbeat"},

@@ -13,6 +13,7 @@ import (
 	"mainstay/control"
 	"mainstay/graph"
 	"mainstay/internal/pure/forecast/dryrun"
+	"mainstay/internal/pure/restartloop"
 	"mainstay/internal/pure/switchover"
 	"mainstay/replica"
 	"mainstay/sched"
@@ -105,11 +106,12 @@ func (f *Forecaster) follow(in sched.Input, plan *sched.Result) *Outcome {
 	}
 }
 
-// clearFailures carries out the clear_failcount actions, which the DC does itself.
+// clearFailures carries out the clear_failcount actions, which the DC does itself. It omits retries:
+// a start that has failed must not be predicted to succeed.
 func clearFailures(root *cib.Elem, work []*graph.Action) *cib.Elem {
 	var all replica.Update
 	for _, a := range work {
-		if a.Task == "clear_failcount" && a.Rsc != nil {
+		if a.Task == "clear_failcount" && a.Rsc != nil && a.Reason != restartloop.RetryReason {
 			u := control.ClearFailures(root, a.Node, a.Rsc.ID)
 			all.Attributes, all.Erasures = append(all.Attributes, u.Attributes...), append(all.Erasures, u.Erasures...)
 		}

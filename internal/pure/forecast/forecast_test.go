@@ -124,6 +124,21 @@ func TestCorrectedParameterStartsAFailedResource(t *testing.T) {
 	}
 }
 
+func TestRetryIsNotPredictedToSucceed(t *testing.T) {
+	root := bootPair(t, "rsc_defaults retry-start-after=60s")
+	options := dryrun.Options{Digests: true, Failures: []dryrun.Operation{
+		{Resource: "a", Task: "start", Node: "n1", RC: 1}, {Resource: "a", Task: "start", Node: "n2", RC: 1}}}
+	for range 5 {
+		l := dryrun.NewLedger(root, now)
+		l.Execute(forecast.Next(root, now).Graph, options)
+		root = l.Close()
+	}
+	o := new(forecast.Forecaster).Settle(sched.Input{CIB: root, Now: now.Add(time.Hour)})
+	if work, on := o.Plans[0].Graph.Work(), o.Status.Active("a", ""); len(work) != 1 || len(on) > 0 {
+		t.Errorf("got %d actions and a on %v, want only a retry", len(work), on)
+	}
+}
+
 // The scheduler alone takes such a node for cleanly stopped.
 func TestNodeLostDuringShutdownIsFenced(t *testing.T) {
 	attributes, err := cib.ParseString(`<transient_attributes id="1"><instance_attributes id="status-1">

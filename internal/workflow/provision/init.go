@@ -5,15 +5,18 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/conf"
 	"mainstay/intent"
 	"mainstay/internal/adapter/setup"
 	"mainstay/internal/adapter/wire"
 	"mainstay/internal/api/failure"
 	"mainstay/internal/host/hostnet"
+	"mainstay/internal/pure/restartloop"
 	"mainstay/reach"
 )
 
@@ -131,15 +134,25 @@ func (in *Installer) setDefaults(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var edits []cib.Edit
-	for _, d := range []struct{ name, value string }{{"resource-stickiness", "100"}, {"interleave", "true"}} {
-		if _, there := intent.GetOption(root, intent.RscDefaults, d.name); !there {
-			edits = append(edits, intent.SetOption(root, intent.RscDefaults, d.name, d.value).Edits...)
-		}
-	}
+	edits := addDefaults(root)
 	if len(edits) == 0 {
 		return nil
 	}
 	_, err = c.Edit(ctx, edits, nil)
 	return err
+}
+
+// addDefaults returns the edits for the resource defaults that a CIB lacks.
+func addDefaults(root *cib.Elem) (edits []cib.Edit) {
+	defaults := [][2]string{{"resource-stickiness", "100"}, {"interleave", "true"}}
+	if len(root.Path("configuration", "resources").Kids()) == 0 { // existing resources keep their failure handling
+		defaults = append(defaults, [2]string{string(option.MoveAfterFailures), strconv.Itoa(restartloop.Failures)},
+			[2]string{string(option.RetryStartAfter), "60s"})
+	}
+	for _, d := range defaults {
+		if _, there := intent.GetOption(root, intent.RscDefaults, d[0]); !there {
+			edits = append(edits, intent.SetOption(root, intent.RscDefaults, d[0], d[1]).Edits...)
+		}
+	}
+	return edits
 }

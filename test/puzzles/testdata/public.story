@@ -156,6 +156,8 @@ mainstay explain dbs
 ----
 dbs is running on n1 and n2, promoted on n2; the instance on n2 has failed and is about to be recovered; on n2 its promote operation failed at 03:12:00: unspecified error (exit code 1)
 next: Recover db:1 ( Promoted -> Unpromoted n2 )
+note: db keeps failing on n2 (fail count 3). The instance is recovered there each time, because it has no migration-threshold
+  remedy: Fix the cause, then run "mainstay resource cleanup db --node n2".
 dbs (clone) is active on n1 and n2; scores by node:
 * n1: 0
 * n2: 0
