@@ -110,17 +110,18 @@ type endState struct {
 	active   map[spot]bool
 	single   map[string]bool // active primitives outside of clones
 	promoted map[spot]bool
-	stops    int
+	stops    map[string]int // and demotions, by primitive
 }
 
 func (p *planner) endState() endState {
-	o := endState{active: map[spot]bool{}, single: map[string]bool{}, promoted: map[spot]bool{}}
+	o := endState{active: map[spot]bool{}, single: map[string]bool{}, promoted: map[spot]bool{},
+		stops: map[string]int{}}
 	p.eachPrimitive(func(r *model.Resource) {
 		blocked := false
 		for _, a := range r.Acts.All {
 			blocked = blocked || a.Task == "start" && !a.Runnable && (!a.Optional || len(r.RunningOn) == 0)
 			if (a.Task == "stop" || a.Task == "demote") && !a.Optional {
-				o.stops++
+				o.stops[r.Elem.ID()]++
 			}
 		}
 		if r.AssignedTo == nil || blocked {

@@ -52,12 +52,12 @@ func isReplica(r *model.Resource) bool {
 }
 
 // tryRetries returns at most one spot for each resource, where it would start without stopping or
-// moving anything. The trial keeps the failure's record, so hard errors and on-fail still apply.
+// moving another service. The trial keeps the failure's record, so hard errors and on-fail still apply.
 func (p *planner) tryRetries(before endState, avoided []spot, choices [][]spot) []spot {
 	retries := sieve{passes: func(forgiven []spot) bool {
 		_, after := p.replan(adjustments{avoided: avoided, forgiven: forgiven})
 		useless := func(at spot) bool { return !after.active[at] || before.active[at] }
-		return after.preserves(before) && after.stops == before.stops && !slices.ContainsFunc(forgiven, useless)
+		return after.preserves(before) && !p.disturbs(before, after, forgiven) && !slices.ContainsFunc(forgiven, useless)
 	}}
 	isKept := func(at spot) bool { return slices.Contains(retries.kept, at) }
 	for rank := range p.Nodes {
@@ -70,6 +70,25 @@ func (p *planner) tryRetries(before endState, avoided []spot, choices [][]spot) 
 		retries.add(batch)
 	}
 	return retries.kept
+}
+
+// disturbs reports whether retries cause further stops. The addresses and storage in a retried
+// resource's own group may move with it, or else they would tie it to one node.
+func (p *planner) disturbs(before, after endState, retried []spot) bool {
+	accessories, mayMove := []string{"IPaddr", "IPaddr2", "IPv6addr", "Filesystem", "LVM-activate"}, map[string]bool{}
+	p.eachSpot(retried, func(r *model.Resource, _ *model.Node) {
+		if r.Parent != nil && r.CloneAround() == nil {
+			for _, member := range r.Parent.Kids {
+				mayMove[member.Elem.ID()] = slices.Contains(accessories, member.Elem.Get("type"))
+			}
+		}
+	})
+	for id, stops := range after.stops { //order: any one decides
+		if stops > before.stops[id] && !mayMove[id] {
+			return true
+		}
+	}
+	return false
 }
 
 func (p *planner) forgive(r *model.Resource, n *model.Node) {
