@@ -44,13 +44,13 @@ func TestServerCrashes(t *testing.T) {
 	g.says(t, time.Minute, "node1", "", "mainstay doctor | grep -q restart-loop:cache:node1")
 	g.prints(t, "mainstay explain cache", "keeps failing on node1", "move-after-failures")
 	g.prints(t, "mainstay resource move cache node1 --wait", "mainstay explain cache node1", "exit 1")
-	g.prints(t, "mainstay explain cache node1", "it avoids node1", "mainstay resource cleanup cache")
+	g.prints(t, "mainstay explain cache node1", "it avoids the node", "mainstay resource cleanup cache")
 	crash("node3")
 	awaitOn("node3")
 
 	g.sh(t, "node1", "crm_attribute -n maintenance-mode -v true && mainstay wait")
 	crash("node3")
-	g.during(t, 2*time.Second, "no monitor in maintenance mode", func() bool { return place(g.look(t), "cache") == "node3" })
+	g.during(t, 2*time.Second, "no monitor to run", func() bool { return place(g.look(t), "cache") == "node3" })
 	g.sh(t, "node1", "crm_attribute -n maintenance-mode -D")
 	awaitOn("node3")
 

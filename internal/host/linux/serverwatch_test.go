@@ -29,7 +29,7 @@ func newWatchedServer(t *testing.T) *watchedServer {
 	s := &watchedServer{T: t, program: filepath.Join(dir, name), reports: make(chan host.Completion, 8),
 		watch: workload.Watch{Programs: []string{name}, PIDFile: filepath.Join(dir, "pid")}}
 	// The number in the PID file does not matter.
-	if err := errors.Join(os.Symlink("/bin/sh", s.program), os.WriteFile(s.watch.PIDFile, []byte("1"), 0o600)); err != nil {
+	if err := errors.Join(os.Symlink("/bin/sh", s.program), os.WriteFile(s.watch.PIDFile, nil, 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	s.watches = newServerWatches(func(c host.Completion) { s.reports <- c })
