@@ -21,7 +21,7 @@ func schedulerCallers() []string {
 		"internal/workflow/change/validate.go", // reads only the warnings
 		"ticket/outlook/release.go",            // needs every record of what may be active
 		// These keep a Planner to display the present state.
-		"internal/console/view.go", "internal/console/answers.go",
+		"internal/console/view.go", "internal/console/answers.go", "internal/pure/incident/survey.go",
 		"internal/node/daemon/cluster.go", "internal/node/outages/worker.go",
 		// Checkers must not depend on the code that they test.
 		"internal/lab/", "internal/check/", "test/", "bench/",

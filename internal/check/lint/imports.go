@@ -38,7 +38,7 @@ func pureLayers() order {
 		{"journal", "errand", "takeover", "colo", "shell", "migration", "sched/whatif", "ticket/outlook"},
 		{"engine", "insight"},
 		{"doctor", "procedure"},
-		{"internal/pure/authorize"},
+		{"internal/pure/authorize", "internal/pure/incident"},
 	}
 }
 
