@@ -54,7 +54,8 @@ func namesWebhook(name string) bool { return strings.Contains(strings.ToLower(na
 
 // maskAlertLine masks the URLs in a line about alerts, whose recipient may no longer be configured.
 func maskAlertLine(line string) string {
-	if strings.Contains(line, "alert") || strings.Contains(line, "recipient") || namesWebhook(line) {
+	if strings.Contains(line, "alert") || strings.Contains(line, "recipient") || namesWebhook(line) ||
+		strings.Contains(line, "notify") {
 		return maskURLs(line)
 	}
 	return line

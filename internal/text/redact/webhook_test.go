@@ -23,7 +23,8 @@ func TestWebhookURLs(t *testing.T) {
 			t.Errorf("too much is masked: %s", document)
 		}
 		command := "crm configure alert a /bin/true to " + url
-		for _, text := range []string{document, r.Text("curl: " + url), unaware.Command(command), unaware.Log(command)} {
+		for _, text := range []string{document, r.Text("curl: " + url), unaware.Command(command), unaware.Log(command),
+			unaware.Log("COMMAND=/usr/sbin/mainstay notify add slack " + url)} {
 			if strings.Contains(text, "sesame") {
 				t.Errorf("%s is not masked: %s", url, text)
 			}
