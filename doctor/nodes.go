@@ -118,6 +118,13 @@ func (d *diagnosis) checkRecordsAndAlerts(f *ops.NodeFacts) {
 			"Check that /run has free space on "+f.Node+", and that nothing deletes files in /run/mainstay.")
 	}
 	for _, p := range f.Alerts {
+		if p.Receiver {
+			d.report(AlertFailing, p.Alert+":"+f.Node,
+				fmt.Sprintf("%s cannot send notifications to receiver %s: %s", f.Node, p.Alert, p.Detail),
+				"They stay queued until a node can deliver them.",
+				`Repair the server, or correct the receiver with "mainstay notify add" and --replace.`)
+			continue
+		}
 		d.report(AlertFailing, p.Alert+":"+f.Node, fmt.Sprintf("alert %s does not work on %s: %s", p.Alert, f.Node, p.Detail),
 			"The failures that "+f.Node+" reports reach no recipient of this alert.", "Install or repair the alert agent there, then "+repeatChecks+".")
 	}

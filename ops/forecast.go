@@ -62,4 +62,6 @@ type Served struct {
 type AlertProblem struct {
 	Alert  string `json:"alert" doc:"ID of the alert"`
 	Detail string `json:"detail"`
+
+	Receiver bool `json:"receiver,omitempty" doc:"it is a receiver of notifications, not an alert agent"`
 }

@@ -17,6 +17,7 @@ import (
 	"mainstay/internal/cli/manual"
 	"mainstay/internal/cli/migratecmd"
 	"mainstay/internal/cli/nodecmd"
+	"mainstay/internal/cli/notifycmd"
 	"mainstay/internal/cli/openstackcmd"
 	"mainstay/internal/cli/procedurecmd"
 	"mainstay/internal/cli/resourcecmd"
@@ -107,6 +108,7 @@ func commands(s *session.Session) []*cobra.Command {
 		configurecmd.Commands(s),
 		shellcmd.Commands(s),
 		clustercmd.Commands(s),
+		notifycmd.Commands(s),
 		backupcmd.Commands(s),
 		migratecmd.Commands(s),
 		heartbeatcmd.Commands(s),

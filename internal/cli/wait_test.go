@@ -24,6 +24,8 @@ var withoutWait = []string{
 	// These change only local files, or work on a test cluster.
 	"openstack export-compute", "openstack import-compute", "invite", "import", "install-tools", "install-agents", "manual", "console open", "playground *", "sim",
 	"witness invite", "witness sign", "witness forget",
+	// These only read, send a message, or hold subcommands.
+	"notify", "notify add", "notify list", "notify test", "notify deliver",
 	// These wait for each of their steps.
 	"migrate *", "replace-daemon",
 	// These change no running cluster.

@@ -23,6 +23,9 @@ const (
 	Dir = "/var/lib/pacemaker/lrm/secrets"
 	// Mark stands in the CIB in a secret's place.
 	Mark = "lrm://"
+	// Receivers takes the place of the resource for the receivers of notifications. It is no valid
+	// ID, so no agent can ask for them. They are always in use, and never deleted.
+	Receivers = "#receivers"
 
 	signature = ".sign"
 )

@@ -27,7 +27,7 @@ func (s *Server) deed(r *http.Request, asked ops.Request, answer any, err error)
 		return
 	}
 	switch asked.(type) {
-	case ops.KeepSecrets, ops.StartProcedure: // the command line has the secrets
+	case ops.KeepSecrets, ops.StartProcedure, ops.AddReceiver: // the command line has the secrets
 	default:
 		did = r.Header.Get(Did)
 	}
@@ -147,6 +147,10 @@ func Describe(asked ops.Request) string {
 		}
 	case ops.CancelProcedure:
 		return words("cancel procedure", q.ID)
+	case ops.AddReceiver:
+		return words("add receiver", q.Receiver.Name)
+	case ops.RemoveReceiver:
+		return words("remove receiver", q.Name)
 	case ops.ChangeVotes:
 		return "change votes"
 	case ops.JoinWitness, ops.RemoveDevice:

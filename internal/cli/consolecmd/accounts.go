@@ -1,14 +1,9 @@
 package consolecmd
 
 import (
-	"bufio"
 	"encoding/json"
-	"fmt"
-	"io"
-	"os"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 
 	"mainstay/internal/api/access"
 	"mainstay/internal/api/client"
@@ -75,37 +70,8 @@ func (a *app) accountAdd() *cobra.Command {
 	return c
 }
 
-// newPassword reads a password. It is never an argument, which ps and the log of users would show.
 func (a *app) newPassword() (string, error) {
-	in, ok := a.Stdin.(*os.File)
-	if !ok || !term.IsTerminal(int(in.Fd())) {
-		lines := bufio.NewScanner(a.Stdin)
-		if !lines.Scan() {
-			return "", face.Failf(face.Usage, "no password on standard input\n"+
-				"  remedy: pass it as one line on standard input, or run the command on a terminal")
-		}
-		return lines.Text(), nil
-	}
-	// In raw mode Ctrl-C ends the read, so the terminal gets its echo back.
-	old, err := term.MakeRaw(int(in.Fd()))
-	if err != nil {
-		return "", fmt.Errorf("cannot disable terminal echo: %w", err)
-	}
-	defer term.Restore(int(in.Fd()), old)
-	screen := term.NewTerminal(struct {
-		io.Reader
-		io.Writer
-	}{in, a.Stderr}, "")
-	var typed [2]string
-	for i, prompt := range []string{"New password: ", "Retype password: "} {
-		if typed[i], err = screen.ReadPassword(prompt); err != nil {
-			return "", face.Failf(face.Usage, "no password was entered; nothing was changed")
-		}
-	}
-	if typed[0] != typed[1] {
-		return "", face.Failf(face.Usage, "the passwords do not match; nothing was changed")
-	}
-	return typed[0], nil
+	return a.ReadSecret("password", "New password: ", "Retype password: ")
 }
 
 // consoleHash is the process that the daemon starts for each password of an account.

@@ -108,7 +108,7 @@ func (c *Cluster) describeFiles(f *ops.NodeFacts) {
 	ctx, cancel := context.WithTimeout(context.Background(), node.DiskTimeout)
 	defer cancel()
 	c.queue.Wait(ctx) // a reload or rekey may be on its way to the disk
-	f.Alerts = c.alerts.check(c.State().CIB)
+	f.Alerts = append(c.alerts.check(c.State().CIB), c.notifier.ListProblems()...)
 	file := c.file.Load()
 	f.Settings, f.Addresses = confsync.SettingsDigest(file.text), c.reloader.describeAddresses(file)
 	switch text, err := setup.ReadConfig(c.config.configPath()); {

@@ -25,6 +25,7 @@ import (
 	"mainstay/internal/node/dlmwatch"
 	"mainstay/internal/node/failures"
 	"mainstay/internal/node/history"
+	"mainstay/internal/node/notifier"
 	"mainstay/internal/node/outages"
 	"mainstay/internal/node/platform"
 	"mainstay/internal/node/procedures"
@@ -71,6 +72,8 @@ type Cluster struct {
 	keys        *keyring
 	reloader    *reloader
 	outages     *outages.Service
+	receivers   *notifier.Receivers
+	notifier    *notifier.Service
 	support     *transfer.Collector[ops.CollectReport]
 	deployments *transfer.Collector[ops.DeployCloud]
 	tasks       *transfer.Collector[procedure.Task]
@@ -334,6 +337,8 @@ func (c *Cluster) Do(ctx context.Context, user string, asked ops.Request) (any, 
 		return c.failures.List(ctx), nil
 	case ops.ReadAvailability:
 		return c.outages.Read(ctx, r)
+	case ops.ReadNotifications, ops.AddReceiver, ops.RemoveReceiver, ops.TestReceiver:
+		return c.notifier.Do(ctx, r)
 	case ops.CollectReport:
 		return c.fetchReport(ctx, r)
 	case ops.DeployCloud:

@@ -295,7 +295,7 @@ func (o *console) run(port *os.File) error {
 		defer tick.Stop()
 		awaitRenewal(ctx, tick.C, began, file, own)
 	}()
-	c := consoleChild(ctx, "serve", start)
+	c := unprivilegedChild(ctx, start, "console", "serve")
 	c.Stdout, c.Stderr = nil, &lines{log: o.cluster.config.Log}
 	c.ExtraFiles = []*os.File{port, theirs}
 	if err := c.Start(); err != nil {
@@ -320,9 +320,9 @@ func (o *console) run(port *os.File) error {
 	return err
 }
 
-// consoleChild is "mainstay console VERB" as a process without rights.
-func consoleChild(ctx context.Context, verb string, input []byte) *exec.Cmd {
-	c := exec.CommandContext(ctx, "/proc/self/exe", "console", verb)
+// unprivilegedChild returns a subcommand of this program that runs as nobody.
+func unprivilegedChild(ctx context.Context, input []byte, args ...string) *exec.Cmd {
+	c := exec.CommandContext(ctx, "/proc/self/exe", args...)
 	c.Args[0] = "mainstay"
 	c.Dir, c.Env, c.Stdin = "/", []string{"TZ=" + os.Getenv("TZ"), "GOMEMLIMIT=512MiB"}, bytes.NewReader(input)
 	c.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Credential: nobody()}
@@ -335,7 +335,7 @@ func hashApart(ctx context.Context, s access.Salted) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	hash, err := consoleChild(ctx, "hash", input).Output()
+	hash, err := unprivilegedChild(ctx, input, "console", "hash").Output()
 	if err != nil {
 		return nil, &ops.Problem{Kind: ops.Unavailable, Msg: fmt.Sprintf("cannot hash the password: %v", err), Remedy: "try again, or use another node"}
 	}

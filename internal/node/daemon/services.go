@@ -7,6 +7,7 @@ import (
 
 	"mainstay/conf"
 	"mainstay/engine"
+	"mainstay/internal/adapter/secret"
 	"mainstay/internal/host/linux"
 	"mainstay/internal/node"
 	"mainstay/internal/node/addresswatch"
@@ -18,6 +19,7 @@ import (
 	"mainstay/internal/node/drbdwatch"
 	"mainstay/internal/node/failures"
 	"mainstay/internal/node/history"
+	"mainstay/internal/node/notifier"
 	"mainstay/internal/node/outages"
 	"mainstay/internal/node/platform"
 	"mainstay/internal/node/rekey"
@@ -35,9 +37,13 @@ import (
 func newCluster(m *linux.Machine, cfg Config, file *conf.Config, self conf.Node) *Cluster {
 	b := bus.New(bus.Config{Platform: platform.Real{}, Self: self.ID, Log: cfg.Log,
 		Multicast: func(payload []byte) { m.Inject(node.Multicast{Payload: payload}) }})
-	links := remotes(cfg, file, m)
+	links, receivers := remotes(cfg, file, m), notifier.NewReceivers()
+	followSecrets := func(s secret.Snapshot) {
+		links.SetSecrets(s)
+		receivers.Update(s)
+	}
 	return &Cluster{host: m, fork: m.Fork, config: cfg, bus: b, background: background.NewRunner(cfg.Log),
-		secrets: secrets.New(b, cfg.secretStore(), links.SetSecrets), links: links,
+		secrets: secrets.New(b, cfg.secretStore(), followSecrets), links: links, receivers: receivers,
 		outside: newOutside(cfg, file, self, m), ended: make(chan struct{})}
 }
 
@@ -77,6 +83,7 @@ func createServices(c *Cluster, h *linux.Machine, file configFile, self conf.Nod
 		Background:  c.background.Run,
 		LossTimeout: func() time.Duration { return c.file.Load().conf.LossTimeout() },
 		Poll:        func(done func()) { h.Inject(node.Result{Value: poll{done}}) }})
+	c.notifier = newNotifier(c)
 	c.console = newConsole(c)
 	connectLoop(c, loop)
 }
@@ -160,6 +167,7 @@ func (c *Cluster) startWatchers(ctx context.Context, w *sbdwatch.Watcher) {
 	go c.dlm.Run(ctx, c.checkup.Recheck)
 	go c.procedures.Run(ctx)
 	go c.rollCheck.Run(ctx)
+	go c.notifier.Run(ctx)
 	go c.learnRemoteHosts(ctx)
 	go c.watchAddresses(ctx)
 	go w.Supervise(ctx, func(s engine.SBDState) { c.host.Inject(s) })

@@ -202,3 +202,6 @@ func (s *Service) ListFailedDrills() []ops.ProcedureStep {
 	}
 	return failed
 }
+
+// ListEnded returns this node's latest report of each kind, without asking other members.
+func (s *Service) ListEnded() ([]ops.Procedure, error) { return s.reports.load() }

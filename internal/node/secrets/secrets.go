@@ -120,7 +120,7 @@ func (k *Replicator) answerOffer(p parcel) error {
 	newer := slices.DeleteFunc(own, func(x secret.Secret) bool {
 		i := slices.IndexFunc(p.Secrets, func(o secret.Secret) bool { return o.Resource == x.Resource && o.Parameter == x.Parameter })
 		if i < 0 {
-			return !used[x.Name()]
+			return !used[x.Name()] && x.Resource != secret.Receivers
 		}
 		return !x.Changed.After(p.Secrets[i].Changed)
 	})

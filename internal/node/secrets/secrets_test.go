@@ -129,3 +129,23 @@ func TestRepeatedWriteReportsFullDisk(t *testing.T) {
 		}
 	})
 }
+
+// The CIB does not refer to receivers, but a DC that has missed one must still get it.
+func TestReturningDCLearnsReceivers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := bustest.NewNetwork(protocol.Latest, 1, 2)
+		dc := New(n.Buses[1], secret.Store{Dir: t.TempDir()}, func(secret.Snapshot) {})
+		other := New(n.Buses[2], secret.Store{Dir: t.TempDir()}, func(secret.Snapshot) {})
+		n.Install(2)
+		receiver := ops.Secret{Resource: secret.Receivers, Parameter: "mail", Value: "{}"}
+		if err := other.Store(t.Context(), []ops.Secret{receiver}); err != nil {
+			t.Fatal(err)
+		}
+		n.State.Coordinator = 1
+		n.Install(1, 2)
+		synctest.Wait()
+		if _, err := dc.Get(secret.Receivers, "mail"); err != nil {
+			t.Error(err)
+		}
+	})
+}

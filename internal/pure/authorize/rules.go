@@ -42,7 +42,7 @@ func needOf(request ops.Request) need {
 	case ReadMetrics, WatchEvents, ops.ListActivations, ops.ReadFindings, ops.ReadFacts, ops.ListProcedures,
 		ops.ReadAttributes, ops.ReadHistory, ops.ReadTransition, ops.ReadAvailability, ops.ReadConfig,
 		ops.ListVersions, ops.ReadVersion, ops.ListLost, ops.ReadLost, ops.ReadTickets, ops.ForeseeTicket,
-		ops.ReadAuthority, ops.ListCredentials, ops.ListClusters, ops.ReadLog:
+		ops.ReadAuthority, ops.ListCredentials, ops.ListClusters, ops.ReadLog, ops.ReadNotifications:
 		return readAll
 	case ops.ReadDaemonLog, ops.ListFailures:
 		return readLog
@@ -56,7 +56,7 @@ func needOf(request ops.Request) need {
 		ops.AddNode, ops.InviteNode, ops.RemoveNode, ops.Kill, ops.Leave, ops.Stop, ops.ChangeVotes,
 		ops.JoinWitness, ops.RemoveDevice, ops.ReopenLog, ops.Reload, ops.Rekey, ops.KeepSecrets, ops.ChangeTicket,
 		ops.EndSession, ops.RevokeCredential, ops.AddAccount, ops.SetPassword, ops.RemoveAccount,
-		ops.AddCluster, ops.RemoveCluster:
+		ops.AddCluster, ops.RemoveCluster, ops.AddReceiver, ops.RemoveReceiver, ops.TestReceiver:
 		return administer
 	}
 	return noRule
