@@ -3,8 +3,6 @@
 package e2e
 
 import (
-	"errors"
-	"net"
 	"net/http"
 	"regexp"
 	"slices"
@@ -12,10 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vishvananda/netns"
-
 	"mainstay/colo"
-	"mainstay/internal/host/sandbox"
 	"mainstay/internal/ra/nova/novatest"
 )
 
@@ -26,22 +21,7 @@ func (g *rig) serveIn(t *testing.T, node, address string, h http.Handler) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var l net.Listener
-	sandbox.OnDisposableThread(func() {
-		var space netns.NsHandle
-		if space, err = netns.GetFromPid(health.PID); err == nil {
-			err = errors.Join(netns.Set(space), space.Close())
-		}
-		if err == nil {
-			l, err = net.Listen("tcp", address)
-		}
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	server := &http.Server{Handler: h}
-	go server.Serve(l)
-	t.Cleanup(func() { server.Close() })
+	serveBeside(t, health.PID, address, h)
 }
 
 // pairInstances loads the example for a cloud, and gives every node the client's extension.
