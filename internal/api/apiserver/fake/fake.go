@@ -188,8 +188,6 @@ func (c *Cluster) Do(ctx context.Context, user string, asked ops.Request) (any, 
 		return c.deeds, nil
 	case ops.ListFailures:
 		return c.Failures, nil
-	case ops.ReadNotifications:
-		return ops.Notifications{Receivers: []ops.ReceiverStatus{}, Open: []ops.Notice{}}, nil
 	case ops.ReadAvailability:
 		return c.Availability, nil
 	case ops.CollectReport:
