@@ -3,7 +3,6 @@
 package e2e
 
 import (
-	"net/http"
 	"regexp"
 	"slices"
 	"strings"
@@ -13,16 +12,6 @@ import (
 	"mainstay/colo"
 	"mainstay/internal/ra/nova/novatest"
 )
-
-// serveIn has a handler answer at an address of a node.
-func (g *rig) serveIn(t *testing.T, node, address string, h http.Handler) {
-	t.Helper()
-	health, err := g.HealthOf(node)
-	if err != nil {
-		t.Fatal(err)
-	}
-	serveBeside(t, health.PID, address, h)
-}
 
 // pairInstances loads the example for a cloud, and gives every node the client's extension.
 func (g *rig) pairInstances(t *testing.T, keystone, password string) {

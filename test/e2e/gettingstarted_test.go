@@ -5,11 +5,19 @@ package e2e
 import (
 	"cmp"
 	"context"
+	"errors"
+	"net"
+	"net/http"
 	"regexp"
+	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/vishvananda/netns"
+
+	"mainstay/internal/host/sandbox"
 	"mainstay/internal/lab/playground"
 )
 
@@ -56,6 +64,13 @@ func checkRemovedNode(t *testing.T, g *rig) {
 func followGettingStarted(t *testing.T, g *rig) {
 	steps := parseManualSteps(t, source(t, "docs/getting-started.md"))
 	g.put(t, "node1", "/root/examples/ha-guide-network.crm", source(t, "examples/ha-guide-network.crm"))
+	tested := slices.IndexFunc(steps, func(s manualStep) bool { return s.command == "mainstay notify test" })
+	if tested < 0 || tested >= 8 {
+		t.Errorf("the notification is tested by command %d, want one of the first eight", tested+1)
+	}
+	var messages atomic.Int32
+	count := func(http.ResponseWriter, *http.Request) { messages.Add(1) }
+	g.serveIn(t, "node1", "10.107.2.11:8099", http.HandlerFunc(count))
 
 	shownToken, token := regexp.MustCompile(`mainstay1-\S*…`), ""
 	for _, s := range steps {
@@ -72,6 +87,9 @@ func followGettingStarted(t *testing.T, g *rig) {
 		if strings.Contains(string(out), "mainstay1-") {
 			token = tokenIn(t, string(out))
 		}
+	}
+	if messages.Load() == 0 {
+		t.Error("the webhook received nothing")
 	}
 	// The page promises a web server behind the address, which no status line proves.
 	g.says(t, time.Minute, "node1", "200", "curl -s --noproxy '*' -o /dev/null -w '%%{http_code}' http://172.18.94.60/")
@@ -137,4 +155,29 @@ func normalizeOutput(text string) string {
 		}
 	}
 	return out.String()
+}
+
+// serveIn has a handler answer at an address of a node.
+func (g *rig) serveIn(t *testing.T, node, address string, h http.Handler) {
+	t.Helper()
+	health, err := g.HealthOf(node)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var l net.Listener
+	sandbox.OnDisposableThread(func() {
+		var space netns.NsHandle
+		if space, err = netns.GetFromPid(health.PID); err == nil {
+			err = errors.Join(netns.Set(space), space.Close())
+		}
+		if err == nil {
+			l, err = net.Listen("tcp", address)
+		}
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	server := &http.Server{Handler: h}
+	go server.Serve(l)
+	t.Cleanup(func() { server.Close() })
 }
