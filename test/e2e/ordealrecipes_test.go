@@ -180,6 +180,9 @@ func (g *ordeal) startWorkload(t *testing.T) {
 		g.recipe.prepare(t, g.rig, n)
 	}
 	text := switchboard + stackResources + g.recipe.crm
+	if *ordealPackage == "" { // as "mainstay init" sets them; release 0.1.0 lacks these options
+		text += "\nrsc_defaults move-after-failures=3 retry-start-after=60s\n"
+	}
 	if g.setup.Cluster.Remotes > 0 {
 		text += remoteResources
 	}
