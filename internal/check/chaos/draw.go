@@ -170,6 +170,13 @@ func (g generator) owesService(r Round) bool {
 	if r.Tags.Has("slip") || len(harmful) > 1 {
 		return false
 	}
-	return len(harmful) == 0 || g.setup.survivesNodeLoss() && !harmful[0].Tags.Has("for") &&
+	return len(harmful) == 0 || g.setup.survivesNodeLoss() && !g.leavesNoDisk(r) && !harmful[0].Tags.Has("for") &&
 		slices.Contains([]string{"!power-cut", "!daemon-stop", "!crash-loop"}, harmful[0].Command)
+}
+
+// leavesNoDisk reports whether the survivor of a pair may be unable to store that its peer's data is outdated.
+// pgsql must not acknowledge writes then: the peer could be promoted after a power failure.
+func (g generator) leavesNoDisk(r Round) bool {
+	staysFull := func(s Step) bool { return s.Command == "!full-disk" && !s.Tags.Has("for") }
+	return g.setup.Workload.Name == "pgsql" && g.setup.Cluster.Members == 2 && slices.ContainsFunc(r.Steps, staysFull)
 }

@@ -119,3 +119,12 @@ func TestEditedScripts(t *testing.T) {
 		t.Errorf("as saved on Windows: %q, %v", s, err)
 	}
 }
+
+func TestServiceIsOwedWhileOneDiskWorks(t *testing.T) {
+	for setup, want := range map[string]bool{"pair/pgsql": false, "trio/pgsql": true, "pair/redis": true} {
+		s := parse(t, "setup "+setup+"\nround x\nnode: !power-cut\npeer: !full-disk")
+		if got := (generator{setup: s.Setup}).owesService(s.Rounds[0]); got != want {
+			t.Errorf("%s: %v", setup, got)
+		}
+	}
+}
