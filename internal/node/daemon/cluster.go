@@ -72,7 +72,6 @@ type Cluster struct {
 	keys        *keyring
 	reloader    *reloader
 	outages     *outages.Service
-	receivers   *notifier.Receivers
 	notifier    *notifier.Service
 	support     *transfer.Collector[ops.CollectReport]
 	deployments *transfer.Collector[ops.DeployCloud]

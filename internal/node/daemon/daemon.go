@@ -31,6 +31,7 @@ import (
 	"mainstay/internal/host/linux"
 	"mainstay/internal/node"
 	"mainstay/internal/node/background"
+	"mainstay/internal/node/notifier"
 	"mainstay/internal/node/platform"
 	"mainstay/internal/node/sbdwatch"
 	"mainstay/internal/node/versions"
@@ -101,7 +102,8 @@ func Run(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return unlessStopped(ctx, cfg, err)
 	}
-	c, libs := newCluster(m, cfg, file.conf, self), newLibraries(cfg, file.conf, self.ID, m)
+	receivers := notifier.NewReceivers()
+	c, libs := newCluster(m, cfg, file.conf, self, receivers), newLibraries(cfg, file.conf, self.ID, m)
 	outside, links, bg := c.outside, c.links, c.background
 	loop, err := node.NewLoop(node.Setup{Group: outside.group(), ProcessGroups: libs.groups(), Remotes: links, Notes: noteFiles{filepath.Join(cfg.RunDir, "running"), cfg.Log}, Journal: newJournalFile(cfg, boot), Removals: openRemovals(cfg, c.queue.Add),
 		Self: self.ID, Conf: file.conf, ConfFile: file.path, Key: file.newest(), OldKeys: file.older(), Boot: boot, SameBoot: sameBoot, Version: likeness + cfg.Version,
@@ -111,7 +113,7 @@ func Run(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return err
 	}
-	createServices(c, m, file, self, loop)
+	createServices(c, m, file, self, loop, receivers)
 	c.libraries, c.sbdTimeouts = libs, watch.Timeouts()
 	libs.listen(c)
 	defer libs.close()
@@ -125,8 +127,7 @@ func Run(ctx context.Context, cfg Config) error {
 	go answer(server, listener, cfg.Log)
 	defer server.ServeMetrics(cfg.Socket)()
 	defer context.AfterFunc(ctx, func() { m.Inject(node.Stop{}) })()
-	cfg.Log.Info("daemon starting", "event", "start", "node", self.Name, "id", self.ID, "cluster", file.conf.Totem.ClusterName,
-		"links", ownAddresses(file.conf, self), "token_ms", file.conf.Totem.Token.Milliseconds(), "stall_tolerance_ms", file.conf.StallTolerance().Milliseconds(), "same_boot", sameBoot, "version", cfg.Version)
+	logStart(cfg, file.conf, self, sameBoot)
 	life, end := context.WithCancel(context.Background())
 	defer end()
 	loop.Stepped = bg.RaisePriority(file.conf)
@@ -142,6 +143,12 @@ func Run(ctx context.Context, cfg Config) error {
 	c.stop()
 	cfg.Log.Info("daemon stopped", "event", "end", "why", why)
 	return checkNotRetired(cfg)
+}
+
+func logStart(cfg Config, c *conf.Config, self conf.Node, sameBoot bool) {
+	cfg.Log.Info("daemon starting", "event", "start", "node", self.Name, "id", self.ID, "cluster", c.Totem.ClusterName,
+		"links", ownAddresses(c, self), "token_ms", c.Totem.Token.Milliseconds(),
+		"stall_tolerance_ms", c.StallTolerance().Milliseconds(), "same_boot", sameBoot, "version", cfg.Version)
 }
 
 // ownAddresses are those of the node's links, which an installed Corosync binds itself.

@@ -34,21 +34,22 @@ import (
 )
 
 // newCluster creates what the event loop needs. createServices completes it.
-func newCluster(m *linux.Machine, cfg Config, file *conf.Config, self conf.Node) *Cluster {
+func newCluster(m *linux.Machine, cfg Config, file *conf.Config, self conf.Node, receivers *notifier.Receivers) *Cluster {
 	b := bus.New(bus.Config{Platform: platform.Real{}, Self: self.ID, Log: cfg.Log,
 		Multicast: func(payload []byte) { m.Inject(node.Multicast{Payload: payload}) }})
-	links, receivers := remotes(cfg, file, m), notifier.NewReceivers()
+	links := remotes(cfg, file, m)
 	followSecrets := func(s secret.Snapshot) {
 		links.SetSecrets(s)
 		receivers.Update(s)
 	}
 	return &Cluster{host: m, fork: m.Fork, config: cfg, bus: b, background: background.NewRunner(cfg.Log),
-		secrets: secrets.New(b, cfg.secretStore(), followSecrets), links: links, receivers: receivers,
+		secrets: secrets.New(b, cfg.secretStore(), followSecrets), links: links,
 		outside: newOutside(cfg, file, self, m), ended: make(chan struct{})}
 }
 
 // createServices creates the services, which register with the bus.
-func createServices(c *Cluster, h *linux.Machine, file configFile, self conf.Node, loop *node.Loop) {
+func createServices(c *Cluster, h *linux.Machine, file configFile, self conf.Node, loop *node.Loop,
+	receivers *notifier.Receivers) {
 	cfg := c.config
 	c.static = static{cluster: file.conf.Totem.ClusterName, self: self.Name, build: cfg.Version,
 		builtIn: file.conf.System.Agents == builtInAgents, id: self.ID, started: h.Wall()}
@@ -83,7 +84,7 @@ func createServices(c *Cluster, h *linux.Machine, file configFile, self conf.Nod
 		Background:  c.background.Run,
 		LossTimeout: func() time.Duration { return c.file.Load().conf.LossTimeout() },
 		Poll:        func(done func()) { h.Inject(node.Result{Value: poll{done}}) }})
-	c.notifier = newNotifier(c)
+	c.notifier = newNotifier(c, receivers)
 	c.console = newConsole(c)
 	connectLoop(c, loop)
 }
