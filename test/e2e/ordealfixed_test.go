@@ -3,36 +3,22 @@
 package e2e
 
 import (
-	"fmt"
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"mainstay/internal/check/chaos"
 )
 
-// TestFixedOrdeals is the part of the chaos test that CI has time for.
-func TestFixedOrdeals(t *testing.T) {
-	const rounds = 3
-	deb := findOrdealPackage(t)
-	// pair/pgsql, remote/shared and pair/redis. A change of tasks.txt changes their rounds.
-	for _, seed := range []uint64{45, 56, 71} {
-		script, err := chaos.Draw(seed, rounds)
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			t.Parallel()
-			playWholeScript(t, script, deb)
-		})
-	}
-}
+// TestFixedOrdeals is the part of the chaos test that CI has time for. The seeds' rounds are saved,
+// because every change of tasks.txt would draw others, which may take much longer.
+func TestFixedOrdeals(t *testing.T) { playOrdealScripts(t, "testdata/ordeal-fixed") }
 
 // TestSavedOrdeals replays basic failovers, and rounds that have found a fault.
-func TestSavedOrdeals(t *testing.T) {
-	files, err := filepath.Glob("testdata/ordeal/*.script")
+func TestSavedOrdeals(t *testing.T) { playOrdealScripts(t, "testdata/ordeal") }
+
+func playOrdealScripts(t *testing.T, dir string) {
+	files, err := filepath.Glob(dir + "/*.script")
 	if err != nil || len(files) == 0 {
-		t.Fatalf("no scripts in testdata/ordeal: %v", err)
+		t.Fatalf("no scripts in %s: %v", dir, err)
 	}
 	deb := findOrdealPackage(t)
 	for _, file := range files {
