@@ -92,6 +92,9 @@ func (s *Server) withDefaultNode(r *http.Request, asked ops.Request) ops.Request
 // reply answers reads from what the node has at hand, checks the other requests and
 // passes them on.
 func (s *Server) reply(r *http.Request, asked ops.Request) (any, error) {
+	if err := checkRecipient(r, asked); err != nil {
+		return nil, err
+	}
 	switch q := asked.(type) {
 	case ops.ReadCIB:
 		return s.readCIB(r, q)

@@ -8,6 +8,8 @@ import (
 	"strconv"
 
 	"golang.org/x/sys/unix"
+
+	"mainstay/ops"
 )
 
 // Owner is the user that, next to root, is never subject to ACLs: Pacemaker's.
@@ -74,4 +76,17 @@ func UserOf(r *http.Request) string {
 		return as
 	}
 	return name
+}
+
+// checkRecipient refuses a link or credential for a user whom the caller cannot act as. It would
+// otherwise carry the caller's own rights, and be handed to somebody else.
+func checkRecipient(r *http.Request, asked ops.Request) error {
+	switch asked.(type) {
+	case ops.InviteUser, ops.IssueCredential:
+		if as := r.Header.Get(ActAs); as != "" && as != UserOf(r) {
+			return &ops.Problem{Kind: ops.Denied, Msg: "user " + UserOf(r) + " cannot grant access as user " + as,
+				Remedy: "run the command as root, or omit --user"}
+		}
+	}
+	return nil
 }

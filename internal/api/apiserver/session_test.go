@@ -129,3 +129,21 @@ func TestDeedsTellNoSecret(t *testing.T) {
 		t.Errorf("what only tries: %q", did)
 	}
 }
+
+func TestOnlyRootGrantsAccessAsAnotherUser(t *testing.T) {
+	s := New(Config{Cluster: &stub{snap: &ops.State{Self: "n1", CIB: cib.Empty()}}})
+	for _, path := range []string{"/v1/console/links", "/v1/credentials"} {
+		for _, c := range []struct{ caller, as, want string }{
+			{"joe", "root", "omit --user"}, {"joe", "ann", "omit --user"},
+			// These pass the check, and find that this server has no console.
+			{"joe", "joe", "not enabled"}, {"joe", "", "not enabled"}, {"root", "joe", "not enabled"},
+		} {
+			r, w := httptest.NewRequest("POST", path, strings.NewReader("{}")), httptest.NewRecorder()
+			r.Header.Set(ActAs, c.as)
+			s.HandlerFor(c.caller).ServeHTTP(w, r)
+			if !strings.Contains(w.Body.String(), c.want) {
+				t.Errorf("%s, %+v: %d %s", path, c, w.Code, w.Body)
+			}
+		}
+	}
+}
