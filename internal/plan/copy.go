@@ -27,6 +27,7 @@ type replica struct {
 	// waits is called when the command begins to wait for the cluster: then it has asked
 	// for all that it will.
 	waits func()
+	args  []string // of the command
 
 	mu    sync.Mutex
 	root  *cib.Elem
@@ -132,9 +133,11 @@ func (c *replica) effect(asked ops.Request) (*cib.Elem, error) {
 		}
 		return c.root, nil
 	}
-	return nil, &ops.Problem{Kind: ops.Invalid, Msg: "cannot predict the effect of this command",
-		Remedy: "run it directly, in a shell on a node"}
+	return nil, &ops.Problem{Kind: ops.Invalid, Msg: "cannot predict the effect of this command", Remedy: referToShell(c.args)}
 }
+
+// referToShell is the remedy for a command that cannot be planned.
+func referToShell(args []string) string { return "run it in a shell on a node: " + Line(args) }
 
 // attribute sets a transient attribute.
 func (c *replica) attribute(q ops.SetAttribute) (*cib.Elem, error) {

@@ -231,7 +231,7 @@ func (m Maker) runTool(ctx context.Context, c *replica, args []string, input str
 	defer cancel()
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	c.waits = func() { stop(errWaits) }
+	c.args, c.waits = args, func() { stop(errWaits) }
 	out, errs, code, err := m.call(ctx, c, args, input)
 	said := strings.TrimSpace(questions().ReplaceAllString(errs, "") + out)
 	switch {
@@ -276,8 +276,8 @@ func plannable(words []string) error {
 		return &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("invalid command %q: it must begin with mainstay, crm or pcs", Line(words))}
 	}
 	if len(words) < 2 || !slices.Contains(areas, words[1]) {
-		return &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("cannot plan %q", Line(words)),
-			Remedy: "use one of these commands: " + words[0] + " " + strings.Join(areas, ", ")}
+		return &ops.Problem{Kind: ops.Invalid, Remedy: referToShell(words),
+			Msg: "only these commands can be planned: " + words[0] + " " + strings.Join(areas, ", ")}
 	}
 	return nil
 }

@@ -175,3 +175,17 @@ func TestApply(t *testing.T) {
 		t.Errorf("the same plan again: %v, want that it is out of date", err)
 	}
 }
+
+func TestRefusalNamesTheCommandToRun(t *testing.T) {
+	now := plan.Now{CIB: cluster(t, two)}
+	for _, line := range []string{
+		"mainstay node remove n3", "mainstay configure versions", "mainstay cluster stop n3", "mainstay backup file",
+		"mainstay doctor ack node-offline:n3", "mainstay drill", "pcs cluster start n3",
+	} {
+		_, err := maker(true).Make(t.Context(), now, ops.MakePlan{Command: words(line)})
+		var p *ops.Problem
+		if !errors.As(err, &p) || !strings.Contains(p.Msg+p.Remedy, "in a shell on a node: "+line) {
+			t.Errorf("%s: %v", line, err)
+		}
+	}
+}
