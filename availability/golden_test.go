@@ -93,6 +93,24 @@ var scenarios = []struct {
 		m.wait(sec)
 		m.start(&m.db, "n3", 2*sec)
 	}},
+	{"two unrelated resources fail to start, one after the other", func(m *model) {
+		m.config++
+		m.web.Nodes, m.web.Busy = nil, true
+		m.start(&m.db, "n1", sec)
+		m.fail(&m.db)
+		m.start(&m.web, "n2", 20*sec)
+		m.fail(&m.web)
+	}},
+	{"a resource waits for a failed one, and then fails too", func(m *model) {
+		m.config++
+		m.web.Nodes = nil
+		m.start(&m.db, "n1", sec)
+		m.fail(&m.db)
+		m.wait(20 * sec)
+		m.start(&m.db, "n3", sec)
+		m.start(&m.web, "n2", sec)
+		m.fail(&m.web)
+	}},
 	{"an operator makes two changes soon after a recovery", func(m *model) {
 		m.lose("n1", false)
 		m.wait(sec)

@@ -21,6 +21,7 @@ type track struct {
 	upSince   int64 // nothing is backdated beyond this
 	doubted   int64 // when Unknown replaced Up; 0 if it replaced something else
 	requested int64 // when the current planned downtime was last asked for
+	presumed  int64 // when planned downtime was attributed to another failure; 0 once that is final
 }
 
 func (t *track) hasNewFailure(r Resource) bool {
@@ -90,7 +91,7 @@ func (s step) markUp(nodes []string, since int64) {
 	default:
 		t.upSince = s.now
 	}
-	t.Condition, t.nodes, t.doubted, t.noTicket = up, nodes, 0, false
+	t.Condition, t.nodes, t.doubted, t.presumed, t.noTicket = up, nodes, 0, 0, false
 }
 
 // findLostNode returns the last to fail of the nodes that ran the resource, if all of them failed.
@@ -183,7 +184,12 @@ func (s step) continueOutage() {
 	case t.hasNewFailure(s.res) && (t.Cause.Planned() || t.Cause == FoundStopped):
 		s.markFailed()
 	case s.fault && t.Cause.Planned() && t.requested >= s.r.trigger.began:
-		t.Condition = s.r.trigger.Condition
+		t.Condition, t.presumed = s.r.trigger.Condition, s.now
+	case t.Cause == Dependency && t.presumed != 0 && t.hasNewFailure(s.res): // the other was merely reported first
+		s.markFailed()
+		s.backdate(t.presumed, t.Condition)
+	case !s.res.Busy && s.now-t.presumed > recoveryTime: // it does wait for the other
+		t.presumed = 0
 	}
 }
 
