@@ -29,6 +29,9 @@ type track struct {
 	double []span // more than max machines had it
 	max    int    // 0: any number
 	open   [2]*span
+
+	isolated map[string]time.Duration // when each machine lost all its links
+	changed  time.Duration            // when the serving machines last changed
 }
 
 func newTrack(before map[string]sim.Role, v *Service, begin time.Duration) *track {
@@ -72,12 +75,21 @@ func (t *track) look(at time.Duration) {
 
 // note takes a change in.
 func (t *track) note(c sim.Change) {
+	served := t.has[c.Machine] >= t.least
 	if c.Role == sim.Stopped {
 		delete(t.has, c.Machine)
 	} else {
 		t.has[c.Machine] = c.Role
 	}
 	t.look(c.At)
+	if served == (c.Role >= t.least) {
+		return
+	}
+	// Clients lose an isolated machine when its links fail, long before it is fenced.
+	if cut, ok := t.isolated[c.Machine]; ok && cut < c.At && t.open[0] != nil {
+		t.open[0].begin = max(cut, t.changed, t.begin)
+	}
+	t.changed = c.At
 }
 
 // finish closes what is open.
@@ -161,6 +173,7 @@ func (p *performance) follow(r *Row, v *Service, id string, changes []sim.Change
 		begin = p.hit
 	}
 	t := newTrack(before, v, begin)
+	t.isolated = p.isolated
 	if v.Unique {
 		t.max = 1
 	}

@@ -31,7 +31,7 @@ func (st *stage) play(c Case) *Row {
 	absent := st.begin(c)
 	st.Forget()
 	p := &performance{stage: st, start: st.Now, before: st.present(), state: st.state(), absent: absent}
-	p.lead = st.coordinator()
+	p.lead, p.isolated = st.coordinator(), map[string]time.Duration{}
 	for i, f := range c.Faults {
 		last := i == len(c.Faults)-1
 		if last && c.Phase == Recovery {
@@ -72,6 +72,8 @@ type performance struct {
 	absent  map[string]bool // services that were at another site when it began
 	lease   time.Duration   // how long nobody had them before this site got the ticket
 	runsOn  []Finding       // what did not stop without its ticket
+
+	isolated map[string]time.Duration // when each node lost all its links
 }
 
 // disturb has the cluster recover something: at a single fault another service
@@ -157,6 +159,9 @@ func (p *performance) inject(f Fault) {
 			continue
 		}
 		p.Inject(m)
+		if f.Kind == Isolate {
+			p.isolated[m.Node] = p.Now
+		}
 		if m.Kind == sim.DaemonKill {
 			name := m.Node
 			p.At(p.Now+restart, "the daemon's supervisor", func() { p.Machine(name).StartDaemon() })

@@ -357,3 +357,21 @@ func TestAlike(t *testing.T) {
 		}
 	}
 }
+
+func TestOutageOfIsolatedNodeIncludesDetection(t *testing.T) {
+	s := subject(t, three+"location home g 100: n2\n", Machines{})
+	c, err := s.ParseCase("isolate:n2")
+	if err != nil {
+		t.Fatal(err)
+	}
+	rep, err := Run(t.Context(), s, Options{Seed: 1, Only: []Case{c}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	row := rep.Rows[0]
+	if !slices.ContainsFunc(row.Outages, func(o Outage) bool {
+		return o.Service == "ip" && o.Long > Seconds(s.Tolerance) && o.Long <= row.Lasted
+	}) {
+		t.Errorf("outages %v, want one of ip between %v and %v", row.Outages, s.Tolerance, row.Lasted)
+	}
+}
