@@ -11,6 +11,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/intent"
 	"mainstay/internal/api/failure"
 )
@@ -31,6 +32,13 @@ func (d Definition) Top() string {
 		return d.ID + "-clone"
 	}
 	return d.ID
+}
+
+// NeedsCloneLimit reports whether d would run DRBD on more than two nodes without saying so.
+func (d Definition) NeedsCloneLimit(root *cib.Elem) bool {
+	isLimit := func(a cib.Attr) bool { return a.Name == string(option.CloneMax) }
+	return d.Promotable && d.Agent.String() == "ocf:linbit:drbd" && len(intent.Nodes(root)) > 2 &&
+		!slices.ContainsFunc(d.Meta, isLimit)
 }
 
 // Create returns root with a new resource.
