@@ -28,7 +28,7 @@ var notQueries = []string{
 // alsoQueries report state, although they have --wait or match notQueries.
 var alsoQueries = []string{
 	"plan", "node attribute", "cluster tolerance", "configure lost", "configure owners", "drill status", "patch status",
-	"migrate check", "playground status", "ticket", "doctor", "configure versions",
+	"migrate check", "playground status", "ticket", "doctor", "configure versions", "restore",
 }
 
 func TestEveryQueryAcceptsJSON(t *testing.T) {

@@ -54,10 +54,13 @@ func (a *app) restoreCommand() *cobra.Command {
 	f.BoolVar(&o.external, "external", false, "also write the files that belong outside the cluster's own directories")
 	f.BoolVar(&o.start, "start", false, "start the node daemon afterwards")
 	f.StringVar(&o.name, "name", "", "name of this node, for --start (default: the host name)")
-	return c
+	return a.JSONFlag(c)
 }
 
 func (a *app) restore(ctx context.Context, file string, o restoreOptions) error {
+	if a.JSON && !o.verify {
+		return face.Failf(face.Usage, "-o json needs --verify; nothing was changed")
+	}
 	archive, err := a.readArchive(file)
 	if err != nil {
 		return err
@@ -69,6 +72,9 @@ func (a *app) restore(ctx context.Context, file string, o restoreOptions) error 
 	l, err := a.layout(o.places, archive.Config)
 	if err != nil {
 		return err
+	}
+	if a.JSON {
+		return a.PrintJSON(describeArchive(archive, root, l))
 	}
 	a.Printf("backup of cluster %q, configuration version %s, created %s on %s by Mainstay %s\n", archive.Cluster, cib.VersionOf(root).Number(),
 		archive.Created.Local().Format(time.DateTime), cmp.Or(archive.Node, "an unknown node"), archive.Software)
@@ -97,6 +103,16 @@ func (a *app) restore(ctx context.Context, file string, o restoreOptions) error 
 		a.Printf("when all nodes are restored, start each one by repeating this command with --start\n")
 	}
 	return nil
+}
+
+// describeArchive leaves out the checksums, from which a short secret could be guessed.
+func describeArchive(archive *backup.Archive, root *cib.Elem, l backup.Layout) command.Object {
+	var files []command.Object
+	for _, f := range archive.Files {
+		files = append(files, command.Object{"path": l.Path(f.Name), "mode": f.Mode.String(), "bytes": len(f.Data)})
+	}
+	return command.Object{"cluster": archive.Cluster, "version": cib.VersionOf(root).Number(), "created": archive.Created,
+		"node": archive.Node, "software": archive.Software, "warnings": archive.Warnings, "files": files}
 }
 
 func (a *app) readArchive(file string) (*backup.Archive, error) {
