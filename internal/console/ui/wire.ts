@@ -834,4 +834,4 @@ export interface Replies {
   "GET /v1/clusters/{id}/summary": Summary
 }
 
-export const secretNames = { parts: "passw|passphrase|secret|token|credential|private|community|api_key|apikey|access_key|accesskey|auth_key|authkey|encryption_key|sst_auth|requirepass|masterauth", endings: "pw|pwd|pass", harmless: "bypass|compass" }
+export const secretNames = { parts: "passw|passphrase|secret|token|credential|private|community|api_key|apikey|access_key|accesskey|auth_key|authkey|encryption_key|sst_auth|requirepass|masterauth|hexadecimal_kg", endings: "pw|pwd|pass", harmless: "bypass|compass" }

@@ -20,7 +20,8 @@ const Mask = "******"
 // The name of a secret contains one of NameParts, or ends in one of NameEndings but in none of
 // HarmlessEndings. The web console's rules are generated from these lists.
 const (
-	NameParts       = "passw|passphrase|secret|token|credential|private|community|api_key|apikey|access_key|accesskey|auth_key|authkey|encryption_key|sst_auth|requirepass|masterauth"
+	NameParts = "passw|passphrase|secret|token|credential|private|community|api_key|apikey|access_key|accesskey|auth_key|authkey|encryption_key|sst_auth|requirepass|masterauth" +
+		"|hexadecimal_kg"
 	NameEndings     = "pw|pwd|pass"
 	HarmlessEndings = "bypass|compass"
 )

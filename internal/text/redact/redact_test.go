@@ -31,6 +31,7 @@ var spellings = []string{
 	"crm resource param db set passwd %", "crm -F resource param db set passwd %", "crm configure set db.passwd %",
 	"crm resource secret db set login %", "cibsecret set db login %", "mainstay cibsecret set db login %",
 	"pcs resource update db password=% port=1", "stonith_admin -R f -a fence_apc -o passwd=%", "stonith_admin -R f --option=passwd=%",
+	"mainstay resource create f fence_ipmilan hexadecimal_kg=%", "fence_ipmilan --hexadecimal-kg=%",
 }
 
 func FuzzCommand(f *testing.F) {
