@@ -70,6 +70,7 @@ func TestConsole(t *testing.T) {
 		{"tickets", testTickets},
 		{"mirrors", testMirrors},
 		{"readiness", testReadiness},
+		{"legibility", testLegibility},
 		{"late check", testLateCheck},
 		{"slow replies", testSlowReplies},
 		{"failed action", testFailedAction},

@@ -3,7 +3,9 @@
 package browser
 
 import (
+	"strings"
 	"testing"
+	"time"
 
 	"mainstay/doctor"
 	"mainstay/ops"
@@ -37,4 +39,28 @@ func testLateCheck(t *testing.T, browser *chromium) {
 	b.see("Node attributes", "then recover")
 	c.Change(func(s *ops.State) { s.Facts = &ops.Facts{} })
 	b.see("is uncertain")
+}
+
+// Doubts, long texts and suggested commands stay usable.
+func testLegibility(t *testing.T, browser *chromium) {
+	c := states()[0].cluster(t)
+	c.SetFindings(doctor.NotChecked.Finding("o'neil", "no checks", "It may have problems.", "Upgrade it."))
+	c.Log(ops.Deed{At: time.Now(), User: "ann", Did: "mainstay resource stop db", Result: strings.Repeat("error ", 80)})
+	b := browser.open(t, raise(t, c).link(t, "root", ops.ModeAll, ""), desk)
+	b.see(`mainstay doctor ack 'not-checked:o'\''neil'`)
+	b.until(`document.querySelector(".loss.ok:has(.of-unknown)")?.innerText.startsWith("Recovery unknown")`)
+	b.picture("unverified")
+	b.resize(phone)
+	b.picture("header-phone")
+	b.until(`document.querySelector(".frame").offsetHeight < 170`)
+	b.resize(desk)
+
+	b.visit("#/node/node2")
+	b.see("mainstay cluster stop node2", "mainstay node remove node2")
+	b.until(`document.querySelector(".outages .caveat")?.offsetWidth > 250`)
+	b.screens("caveat")
+
+	b.visit("#/log")
+	b.until(`document.querySelector(".log td.down")?.previousSibling.offsetWidth > 300`)
+	b.screens("long-error")
 }

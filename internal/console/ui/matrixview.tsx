@@ -115,10 +115,11 @@ export const told = (n: NodeShown) => w.nodeState(n)
 
 /** lossOf is what a node's death would cost. Until that is known, its place is kept: nothing must
     move away from under a finger when it comes. */
-export function lossOf(n: NodeShown): Pick<NodeLoss, "level" | "sentence"> | undefined {
+export function lossOf(n: NodeShown): Pick<NodeLoss, "level" | "sentence"> & { unverified?: boolean } | undefined {
   if (!survival.value) return n.online ? { level: "unknown", sentence: "…" } : undefined
   const loss = survival.value.nodes.find((x) => x.node === n.name)
-  return loss && { level: loss.level, sentence: w.lossSummary(loss) }
+  const unverified = loss?.level === "ok" && loss.confidence === "unknown"
+  return loss && { level: loss.level, sentence: w.lossSummary(loss), unverified }
 }
 
 /** NodeHead has a node's state, and what its death would cost. */
@@ -133,8 +134,10 @@ function NodeHead({ n, still }: { n: NodeShown; still: boolean }) {
       </span>
       {loss && !still && (
         <span class={"loss " + loss.level} title={`${w.ifItDies} ${loss.sentence}`}>
-          <Glyph of={loss.level === "ok" ? "safe" : loss.level === "down" ? "warn" : "unknown"} size={14} />
-          <span><em>{w.ifItDies}</em> {loss.sentence}</span>
+          <Glyph of={loss.level === "ok" && !loss.unverified ? "safe" : loss.level === "down" ? "warn" : "unknown"}
+            size={14} />
+          {/* The doubt comes first, because a long sentence is cut off. */}
+          <span>{loss.unverified && w.confidence.unknown + ". "}<em>{w.ifItDies}</em> {loss.sentence}</span>
         </span>
       )}
     </>

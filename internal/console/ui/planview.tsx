@@ -163,7 +163,7 @@ export function Outages({ list, why = false, title = w.awayFor }: { list: Outage
     <table class="outages">
       <caption>{title}</caption>
       <tbody>
-        {list.map((o) => (
+        {list.map((o) => [
           <tr key={o.service} class={o.for_good ? "down" : o.measured ? "" : "guess"}>
             <th scope="row">{o.service}</th>
             <td class="bar">
@@ -176,10 +176,14 @@ export function Outages({ list, why = false, title = w.awayFor }: { list: Outage
               {o.for_good ? w.forGood : o.measured ? away(o.seconds) : w.about(away(o.seconds))}
               {why && o.for_good && o.why && <small>{o.why}</small>}
               {o.evidence && <small>{w.confidence[o.evidence.confidence]}{o.evidence.node && ` (${[o.evidence.node, o.evidence.proven_at?.slice(0, 10)].filter(Boolean).join(", ")})`}</small>}
-              {o.evidence?.caveat && <small lang="en">{o.evidence.caveat}</small>}
             </td>
-          </tr>
-        ))}
+          </tr>,
+          o.evidence?.caveat && (
+            <tr key={o.service + " caveat"}>
+              <td class="caveat" colSpan={3}><small lang="en">{o.evidence.caveat}</small></td>
+            </tr>
+          ),
+        ])}
       </tbody>
     </table>
   )

@@ -2,6 +2,7 @@
 import { signal } from "@preact/signals"
 import { useEffect } from "preact/hooks"
 import { useFetched } from "./fetched"
+import { line } from "./format"
 import { Glyph } from "./glyph"
 import { w } from "./words"
 import type { Finding, Findings, Problem } from "./wire"
@@ -50,7 +51,10 @@ function List({ findings }: { findings: Finding[] }) {
             <div>
               <h3><span lang="en">{f.summary}</span> <small>{f.acknowledged ? w.acknowledged : w.severities[f.severity]}</small></h3>
               <p lang="en">{f.consequence} {f.fix}</p>
-              <p class="faint">{f.acknowledged ? w.toUnacknowledge : w.toAcknowledge} <code>mainstay doctor {f.acknowledged ? "unack" : "ack"} {f.id}</code></p>
+              <p class="faint">
+                {f.acknowledged ? w.toUnacknowledge : w.toAcknowledge}{" "}
+                <code>{line(["mainstay", "doctor", f.acknowledged ? "unack" : "ack", f.id])}</code>
+              </p>
             </div>
           </li>
         ))}

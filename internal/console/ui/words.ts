@@ -256,6 +256,7 @@ const english = {
   wereAway: "Estimated downtime of this transition",
   phases: { detection: "detection", fencing: "fencing", stop: "stop", start: "start" },
   forGood: "stays down",
+  shellTasks: "Tasks that need a shell on a node",
   confidence: { proven: "Recovery proven", checked: "Recovery checked", unknown: "Recovery unknown" },
   measured: "Based on recorded operation times",
   estimated: (what: string) => `Typical durations are assumed for: ${what}`,

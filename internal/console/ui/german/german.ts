@@ -142,6 +142,7 @@ export default {
   nothingHappens: "Keine Ressource wird gestartet, gestoppt oder verschoben.", changesOnly: "Nur die Konfiguration ändert sich.",
   awayFor: "Geschätzte Ausfallzeit", wereAway: "Geschätzte Ausfallzeit dieser Transition",
   phases: { detection: "Erkennung", fencing: "Fencing", stop: "Stopp", start: "Start" },
+  shellTasks: "Aufgaben, die eine Shell auf einem Knoten erfordern",
   confidence: { proven: "Übernahme erprobt", checked: "Übernahme geprüft", unknown: "Übernahme ungewiss" },
   forGood: "bleibt ausgefallen", measured: "Beruht auf gemessenen Operationszeiten", estimated: (what) => `Typische Dauer angenommen für: ${what}`,
   about: (time) => `etwa ${time}`, cutOff: (nodes) => `Dies löst Fencing für ${nodes} aus.`, because: (reason) => `Grund: ${reason}`, cannot: "Diese Aktion ist blockiert.",

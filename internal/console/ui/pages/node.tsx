@@ -3,6 +3,7 @@ import { useEffect, useState } from "preact/hooks"
 import { Boundary } from "../boundary"
 import { commands } from "../commands"
 import { useFetched } from "../fetched"
+import { line } from "../format"
 import { Glyph } from "../glyph"
 import { NodeBody } from "../panel"
 import { propose } from "../plan"
@@ -28,11 +29,19 @@ export default function NodePage() {
         <div class="first"><h2 class="unseen">{w.actions}</h2><Boundary><NodeBody n={n} o={o} /></Boundary></div>
         <div>
           <Boundary><Attributes node={name} /></Boundary>
+          {n.kind === "member" && <ShellTasks node={name} />}
           {n.kind === "member" && <Boundary><NodeLog node={name} /></Boundary>}
         </div>
       </div>
     </article>
   )
+}
+
+/** ShellTasks names the commands for what the console cannot do to a node. */
+function ShellTasks({ node }: { node: string }) {
+  const lines = [["cluster", "start"], ["cluster", "stop"], ["node", "remove"]]
+    .map((command) => line(["mainstay", ...command, node]))
+  return <Part title={w.shellTasks}>{lines.map((text) => <p key={text}><code>{text}</code></p>)}</Part>
 }
 
 interface Attribute {
