@@ -42,3 +42,15 @@ func TestControlCharacterInCommandLine(t *testing.T) {
 	env.Line = "mainstay resource cleanup \x1b"
 	expectLine(t, env, "resource cleanup", face.OK)
 }
+
+func TestUnrelatedObjectIsNotSuggested(t *testing.T) {
+	_, env := serveRunning(t, "node 1: n1\nnode 2: n2\nnode 3: n3\nprimitive vip Dummy")
+	for name, want := range map[string]bool{"app": false, "vpi": true, "VIP": true, "vip22": true} {
+		var out strings.Builder
+		env.Stdout, env.Stderr = &out, &out
+		Run(t.Context(), env, []string{"mainstay", "crm", "configure", "delete", name})
+		if text := out.String(); !strings.Contains(text, "not found") || strings.Contains(text, "mean vip?") != want {
+			t.Errorf("%s: want a suggestion: %v, got %s", name, want, text)
+		}
+	}
+}

@@ -275,7 +275,7 @@ func (c *compiler) suggest(id string, sts []Statement) string {
 		}
 		return true
 	})
-	if near := cib.Nearest(id, names); near != "" {
+	if near := guessObject(id, names); near != "" {
 		return "did you mean " + near + "?"
 	}
 	return "define it, or correct the name"

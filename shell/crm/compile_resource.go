@@ -216,7 +216,7 @@ func mayContain(container, child string) bool {
 }
 
 func (f *forest) suggest(id string) string {
-	if near := cib.Nearest(id, f.order); near != "" {
+	if near := guessObject(id, f.order); near != "" {
 		return "did you mean " + near + "?"
 	}
 	return "define " + id + ", or correct the name"

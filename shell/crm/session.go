@@ -291,7 +291,7 @@ func (s *Session) names() []string {
 
 func (s *Session) noObject(name string) cib.Problem {
 	p := cib.Problem{Severity: cib.Error, ID: name, Msg: "object " + name + " not found"}
-	if near := cib.Nearest(name, s.names()); near != "" {
+	if near := guessObject(name, s.names()); near != "" {
 		p.Remedy = "did you mean " + near + "?"
 	}
 	return p
