@@ -252,6 +252,11 @@ func (a *app) validate(ctx context.Context, name string, after *cib.Elem, o defi
 	}
 	ch.Validate(a.Seen, a.Catalog().AllowMissing(o.MissingAgents))
 	ch.ValidateRemotes(a.Seen)
+	for _, p := range a.Catalog().ValidateStrictly(a.Seen, after) {
+		if !slices.ContainsFunc(ch.Problems, func(known cib.Problem) bool { return known.Msg == p.Msg }) {
+			ch.Problems = append(ch.Problems, p)
+		}
+	}
 	for i, p := range ch.Problems { // a command line has no keyword "params"
 		ch.Problems[i].Remedy = strings.Replace(p.Remedy, "add params ", "add ", 1)
 	}

@@ -136,9 +136,14 @@ func validateParameters(e *cib.Elem, n agent.Name, m *agent.Metadata) []cib.Prob
 	}
 	for _, p := range m.Parameters {
 		if p.Required && !p.HasDefault && !given[p.Name] && !shared && n.Class == "ocf" {
-			out = append(out, cib.Problem{ID: e.ID(), Severity: cib.Error, Msg: "resource " + e.ID() + ": agent " + n.String() + " requires parameter " + p.Name,
-				Remedy: strings.TrimSuffix("add params "+p.Name+"=… ("+p.Short+")", " ()")})
+			out = append(out, describeMissing(e.ID(), n, p))
 		}
 	}
 	return out
+}
+
+func describeMissing(id string, n agent.Name, p agent.Parameter) cib.Problem {
+	return cib.Problem{ID: id, Severity: cib.Error,
+		Msg:    "resource " + id + ": agent " + n.String() + " requires parameter " + p.Name,
+		Remedy: strings.TrimSuffix("add params "+p.Name+"=… ("+p.Short+")", " ()")}
 }
