@@ -60,7 +60,8 @@ func listCriticalChecks() []record {
 		{FencingIncomplete, ":NODE", "A fencing level revokes the node's reservations on only some of its disks" +
 			" and does not stop the node, or the device for some disks is disabled."},
 		{NoFailover, ":RESOURCE", "The resource would stay down after a node failure, despite quorum and " +
-			"fencing. A promotable resource needs another instance with a promotion score."},
+			"fencing, or would depend on the retry of a failed start. " +
+			"A promotable resource needs another instance with a promotion score."},
 	}
 }
 
@@ -103,7 +104,7 @@ func listClusterWarnings() []record {
 		{ReplicaBroken, ":RESOURCE:NODE", "A [replica](#replicas) is not replicating."},
 		{ReplicaBehind, ":RESOURCE:NODE", "A replica has not caught up."},
 		{AlertFailing, ":ALERT:NODE", "An [alert agent](monitoring.md#alert-agents) cannot run, or its last run" +
-			" failed within the past hour."},
+			" failed within the past hour; or the node cannot deliver to a [notification receiver](notifications.md)."},
 		{DiskFailing, ":NODE", "The node [cannot save its state](operations.md#disk)."},
 		{JournalLost, ":NODE", "The node's daemon has just restarted [without its operation " +
 			"journal](operations.md#journal-lost)."},

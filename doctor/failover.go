@@ -132,6 +132,7 @@ func (d *diagnosis) checkFailover() (forecasts []ops.Forecast) {
 			continue
 		}
 		d.checkSuccessors(loss)
+		retries := d.predictRetries(loss)
 		for _, o := range loss.Outages {
 			switch r := d.config.Resource(o.Service); {
 			case !o.ForGood || d.awaitsReplicas(o.Service) || d.seen[string(commitsAtRisk)+":"+o.Service]:
@@ -139,8 +140,7 @@ func (d *diagnosis) checkFailover() (forecasts []ops.Forecast) {
 			case d.isPinned(r, node):
 				d.note(NoFailover, o.Service, o.Service+" is pinned to "+node, "It stays down if "+node+" fails.")
 			default:
-				d.report(NoFailover, o.Service, fmt.Sprintf("%s cannot fail over: %s", o.Service, o.Why), "It stays down if "+node+" fails.",
-					fmt.Sprintf(`Make another node eligible; "mainstay explain %s" shows what excludes each.`, o.Service))
+				d.reportNoFailover(o, node, retries[o.Service])
 			}
 		}
 		if loss.Level == ops.LevelUnknown && len(loss.Doubts) > len(loss.StaleReplicas) && !d.seen[string(FencingUnverified)+":"+node] {

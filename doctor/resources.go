@@ -30,10 +30,15 @@ func (d *diagnosis) checkBans() {
 	}
 	for _, f := range d.cluster.FailCounts {
 		rsc := baseID(f.Resource)
-		if (f.Count >= cib.Infinity || f.Threshold > 0 && f.Count >= f.Threshold) && d.config.Resource(rsc) != nil {
-			d.report(FailCount, rsc+":"+f.Node, fmt.Sprintf("the fail count of %s on %s (%s) has reached its migration-threshold", rsc, f.Node, option.FormatScore(min(f.Count, cib.Infinity))),
-				rsc+" cannot fail over to "+f.Node+".", fmt.Sprintf(`Fix the cause, then run "mainstay resource cleanup %s --node %s".`, rsc, f.Node))
+		if !isBan(f) || d.config.Resource(rsc) == nil {
+			continue
 		}
+		summary := fmt.Sprintf("the fail count of %s on %s (%d) has reached its migration-threshold", rsc, f.Node, f.Count)
+		if f.Count >= cib.Infinity {
+			summary = fmt.Sprintf("a failure has banned %s from %s (fail count INFINITY)", rsc, f.Node)
+		}
+		d.report(FailCount, rsc+":"+f.Node, summary, rsc+" cannot fail over to "+f.Node+" until that is cleared.",
+			fmt.Sprintf(`Fix the cause, then run "mainstay resource cleanup %s --node %s".`, rsc, f.Node))
 	}
 }
 

@@ -154,7 +154,7 @@ func (x *explainer) vetoes(r *status.Resource) string {
 			general = append(general, s.Sentence())
 		} else if s.Node != "" && !told[s.Node] {
 			told[s.Node] = true
-			there = append(there, "on "+s.Node+", "+s.Sentence())
+			there = append(there, "on "+s.Node+", "+x.reasonOf(s).Text)
 		}
 	}
 	list := append(general, there...)

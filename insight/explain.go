@@ -89,6 +89,7 @@ func (x *explainer) resource(id string) ops.Explanation {
 	out := x.part(top, false)
 	x.answer(top, &out)
 	out.Notes = append(out.Notes, slices.Concat(x.remarks(top, out.Why), x.carrier(top))...) // never nil: the console needs a list
+	out.Notes = append(out.Notes, x.describeRetries(top)...)
 	for _, l := range restartloop.List(x.r.Status, resolve.New(x.in.CIB, x.in.Now), x.in.Now) {
 		if find([]*status.Resource{top}, l.Resource) != nil {
 			text := l.Text + ". " + strings.TrimSuffix(l.Consequence, ".")
@@ -145,8 +146,8 @@ func (x *explainer) part(r *status.Resource, inClone bool) ops.Explanation {
 	out := blank(r.ID, x.headline(r, inClone))
 	out.Places = placesOf(r)
 	for _, s := range x.index().reasons[r.ID] {
-		if s.Node == "" && !slices.Contains(out.General, reasonOf(s)) {
-			out.General = append(out.General, reasonOf(s))
+		if s.Node == "" && !slices.Contains(out.General, x.reasonOf(s)) {
+			out.General = append(out.General, x.reasonOf(s))
 		}
 	}
 	for _, node := range x.nodes(r.ID) {
@@ -241,16 +242,19 @@ func (x *explainer) onNode(r *status.Resource, node string) ops.NodeScore {
 	}
 	out.Here = slices.ContainsFunc(r.Places, func(p status.Place) bool { return p.Node == node })
 	for _, s := range x.index().reasons[r.ID] {
-		if s.Node == node && !slices.Contains(out.Reasons, reasonOf(s)) {
-			out.Reasons = append(out.Reasons, reasonOf(s))
+		if s.Node == node && !slices.Contains(out.Reasons, x.reasonOf(s)) {
+			out.Reasons = append(out.Reasons, x.reasonOf(s))
 		}
 	}
 	return out
 }
 
 // reasonOf is a contribution to a score.
-func reasonOf(s sched.Reason) ops.ScoreReason {
+func (x *explainer) reasonOf(s sched.Reason) ops.ScoreReason {
 	out := ops.ScoreReason{Kind: s.Kind.String(), Source: s.Source, Text: s.Sentence()}
+	if x.isFatalStart(s) {
+		out.Source, out.Text = "start-failure-is-fatal", "its start has failed there (start-failure-is-fatal)"
+	}
 	if s.Amount != 0 {
 		out.Amount = cib.FormatScore(s.Amount)
 	}

@@ -37,7 +37,7 @@ func (x *explainer) moving(r *status.Resource) string {
 		why := ""
 		for _, s := range slices.Concat(x.reasons(r), x.locationReasons(r), x.reasons(cmp.Or(find(r.Children, l.Resource), r))) {
 			if s.Node == l.From && s.Amount <= -cib.Infinity && !within(r, s.With) && (why == "" || s.Kind.Node()) { // what holds for all counts most
-				why = ": on " + l.From + ", " + s.Sentence()
+				why = ": on " + l.From + ", " + x.reasonOf(s).Text
 			}
 		}
 		if why == "" {
@@ -158,7 +158,7 @@ func (x *explainer) lastLeft(r *status.Resource, here string) string {
 		case i < 0 || strings.HasPrefix(reasons[i].Source, "#"):
 			return ""
 		default:
-			vetoes = append(vetoes, "on "+n.Name+": "+reasons[i].Sentence())
+			vetoes = append(vetoes, "on "+n.Name+": "+x.reasonOf(reasons[i]).Text)
 		}
 	}
 	if len(vetoes) == 0 || len(vetoes) > shownAtOnce {

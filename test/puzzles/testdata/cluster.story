@@ -389,7 +389,7 @@ then db starts on n1
 db (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: -INFINITY
       -INFINITY  it failed with a configuration error, which prevents it from running on any node
-      -INFINITY  its fail count there has reached migration-threshold
+      -INFINITY  its start has failed there (start-failure-is-fatal)
   n2: -INFINITY
       -INFINITY  it failed with a configuration error, which prevents it from running on any node
   n3: -INFINITY

@@ -27,11 +27,11 @@ fix: fix the error that the agent reported, then run: mainstay resource cleanup 
 then db starts on n1; api and front start on n2
 db (ocf:heartbeat:pgsql) is stopped; scores by node:
   n1: -INFINITY
-      -INFINITY  its fail count there has reached migration-threshold
+      -INFINITY  its start has failed there (start-failure-is-fatal)
   n2: -INFINITY
-      -INFINITY  its fail count there has reached migration-threshold
+      -INFINITY  its start has failed there (start-failure-is-fatal)
   n3: -INFINITY
-      -INFINITY  its fail count there has reached migration-threshold
+      -INFINITY  its start has failed there (start-failure-is-fatal)
 # mainstay resource cleanup db
 => db starts on n1; api starts on n2; front starts on n2; nothing else is affected
 api is not running: start of db failed on n1 at 03:12:00: "cannot open /var/lib/pgsql/data: permission denied"; it also failed on n2 and n3; a failed start bans it from the node (start-failure-is-fatal)
@@ -97,7 +97,7 @@ web (ocf:heartbeat:nginx) is stopped; scores by node:
       -INFINITY  the node is in standby
   n1: -INFINITY
       -INFINITY  it failed there with a hard error, which a retry on the same node cannot fix
-      -INFINITY  its fail count there has reached migration-threshold
+      -INFINITY  its start has failed there (start-failure-is-fatal)
 # mainstay node online n2
 => web starts on n2; nothing else is affected
 # mainstay resource cleanup web
@@ -123,7 +123,7 @@ then ip starts on n1
 ip (ocf:heartbeat:IPaddr2) is stopped; scores by node:
   n1: -INFINITY
       -INFINITY  it failed with a configuration error, which prevents it from running on any node
-      -INFINITY  its fail count there has reached migration-threshold
+      -INFINITY  its start has failed there (start-failure-is-fatal)
   n2: -INFINITY
       -INFINITY  it failed with a configuration error, which prevents it from running on any node
   n3: -INFINITY
@@ -386,7 +386,7 @@ db (ocf:heartbeat:pgsql) is started on n2; scores by node:
   n3: 0
   n1: -INFINITY
       +500  location constraint [db-likes-n1]
-      -INFINITY  its fail count there has reached migration-threshold
+      -INFINITY  its start has failed there (start-failure-is-fatal)
 # mainstay resource cleanup db
 => db moves from n2 to n1 (down for about 8.0 s); nothing else is affected
 db is running on n2, not on n1: start of db failed on n1 at 03:12:00: "disk quota exceeded"; a failed start bans it from the node (start-failure-is-fatal)
@@ -395,7 +395,7 @@ then db moves from n2 to n1
 db (ocf:heartbeat:pgsql) is started on n2; scores by node:
   n1: -INFINITY
       +500  location constraint [db-likes-n1]
-      -INFINITY  its fail count there has reached migration-threshold
+      -INFINITY  its start has failed there (start-failure-is-fatal)
 
 # The probe failed on a node because of a broken installation.
 cluster

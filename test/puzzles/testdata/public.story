@@ -23,12 +23,12 @@ settle -F b2_start_0@n2=1
 ask
 mainstay explain b2
 ----
-b2 is running on n1, the only eligible node (on n2: its fail count there has reached migration-threshold); it moved off n2 after its start operation failed at 03:12:00: unspecified error (exit code 1)
+b2 is running on n1, the only eligible node (on n2: its start has failed there (start-failure-is-fatal)); it moved off n2 after its start operation failed at 03:12:00: unspecified error (exit code 1)
 would run on n2 if its failures on n2 are cleaned up
 b2 (ocf:heartbeat:Dummy) is started on n1; scores by node:
 * n1: 0
   n2: -INFINITY
-      -INFINITY  its fail count there has reached migration-threshold
+      -INFINITY  its start has failed there (start-failure-is-fatal)
 
 # 2. The default target-role is Slave.
 # Source: http://www.beekhof.net/blog/2009/why-wont-the-cluster-start-my-services
@@ -438,7 +438,7 @@ then db starts on n2
 dbs (clone) is active on n1; scores by node:
 * n1: 0
   n2: -INFINITY
-      -INFINITY  its fail count there has reached migration-threshold
+      -INFINITY  its start has failed there (start-failure-is-fatal)
   db (ocf:heartbeat:pgsqlms) is promoted on n1
   db (ocf:heartbeat:pgsqlms) is stopped
 # mainstay resource cleanup db
@@ -594,7 +594,7 @@ web (ocf:heartbeat:Dummy) is started on n1; scores by node:
 * n1: 0
   n2: -INFINITY
       +INFINITY  location constraint [cli-prefer-web]
-      -INFINITY  its fail count there has reached migration-threshold
+      -INFINITY  its start has failed there (start-failure-is-fatal)
 # mainstay resource cleanup web
 => web moves from n1 to n2 (down for about 0.1 s); nothing else is affected
 

@@ -95,9 +95,9 @@ edge (ocf:pacemaker:remote) is stopped; scores by node:
   edge: -INFINITY
       -INFINITY  the node is offline
   n1: -INFINITY
-      -INFINITY  its fail count there has reached migration-threshold
+      -INFINITY  its start has failed there (start-failure-is-fatal)
   n2: -INFINITY
-      -INFINITY  its fail count there has reached migration-threshold
+      -INFINITY  its start has failed there (start-failure-is-fatal)
 
 # A guest node, and the virtual machine that it is was stopped.
 cluster

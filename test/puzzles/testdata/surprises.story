@@ -310,25 +310,25 @@ bases (clone) is active on n1 and n3; scores by node:
 * n1: 0
 * n3: 0
   n2: -INFINITY
-      -INFINITY  its fail count there has reached migration-threshold
+      -INFINITY  its start has failed there (start-failure-is-fatal)
   base:0 (group) is active on n1
   * n1: 0
     n3: 0
     n2: -INFINITY
-        -INFINITY  its fail count there has reached migration-threshold
+        -INFINITY  its start has failed there (start-failure-is-fatal)
     dlm (ocf:heartbeat:Dummy) is started on n1
     lvm (ocf:heartbeat:Dummy) is started on n1
   base:1 (group) is active on n3
   * n3: 0
     n1: -INFINITY
     n2: -INFINITY
-        -INFINITY  its fail count there has reached migration-threshold
+        -INFINITY  its start has failed there (start-failure-is-fatal)
     dlm (ocf:heartbeat:Dummy) is started on n3
     lvm (ocf:heartbeat:Dummy) is started on n3
   base:2 (group)
     n1: -INFINITY
     n2: -INFINITY
-        -INFINITY  its fail count there has reached migration-threshold
+        -INFINITY  its start has failed there (start-failure-is-fatal)
     n3: -INFINITY
     dlm (ocf:heartbeat:Dummy) is stopped
     lvm (ocf:heartbeat:Dummy) is stopped
@@ -349,25 +349,25 @@ bases (clone) is active on n1 and n3; scores by node:
 * n1: 0
 * n3: 0
   n2: -INFINITY
-      -INFINITY  its fail count there has reached migration-threshold
+      -INFINITY  its start has failed there (start-failure-is-fatal)
   base:0 (group) is active on n1
   * n1: 0
     n3: 0
     n2: -INFINITY
-        -INFINITY  its fail count there has reached migration-threshold
+        -INFINITY  its start has failed there (start-failure-is-fatal)
     dlm (ocf:heartbeat:Dummy) is started on n1
     lvm (ocf:heartbeat:Dummy) is started on n1
   base:1 (group) is active on n3
   * n3: 0
     n1: -INFINITY
     n2: -INFINITY
-        -INFINITY  its fail count there has reached migration-threshold
+        -INFINITY  its start has failed there (start-failure-is-fatal)
     dlm (ocf:heartbeat:Dummy) is started on n3
     lvm (ocf:heartbeat:Dummy) is started on n3
   base:2 (group)
     n1: -INFINITY
     n2: -INFINITY
-        -INFINITY  its fail count there has reached migration-threshold
+        -INFINITY  its start has failed there (start-failure-is-fatal)
     n3: -INFINITY
     dlm (ocf:heartbeat:Dummy) is stopped
     lvm (ocf:heartbeat:Dummy) is stopped
