@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/cockroachdb/datadriven"
+
+	"mainstay/ops"
 )
 
 // TestDelivery runs the scripts in testdata/delivery, and prints what the receiver gets.
@@ -46,7 +48,17 @@ func (c *testCluster) perform(t *testing.T, verb, object string) {
 		c.fail(object)
 	case "failover":
 		c.failBriefly(object)
-	case "repair":
+	case "recover-on", "recover-slowly-on":
+		p := Problem{Key: Key{kindResource, "web"}, Severity: ops.SeverityWarning, Summary: "web is on " + object,
+			Delay: shortDelay, Event: true, At: c.now, Place: object}
+		if verb == "recover-slowly-on" {
+			c.wait(shortDelay)
+		}
+		c.problems["event web"] = p
+	case "lose":
+		c.problems[object] = Problem{Key: Key{kindNode, object}, Severity: ops.SeverityWarning,
+			Summary: object + " was lost", Delay: shortDelay}
+	case "repair", "remove":
 		delete(c.problems, object)
 		clear(c.unknown)
 	case "unknown":

@@ -36,6 +36,8 @@ type Problem struct {
 	Event bool `json:"event,omitempty"`
 	// At is set if the problem was read from a record of that time, which outlasts its incident.
 	At time.Time `json:"at,omitzero"`
+	// Place is where a resource runs after an event. An event with a new place is no repetition.
+	Place string `json:"place,omitempty"`
 	// Delay is how long the problem must last to become an incident.
 	Delay time.Duration `json:"delay_ns,omitempty"`
 	// Observer is set if only that node can tell whether the problem has ended.
@@ -58,4 +60,12 @@ func (o Observation) isUnknown(p Problem) bool {
 	check, _, _ := strings.Cut(p.Subject, ":")
 	return o.Unknown[p.Key] || o.Unknown[Key{p.Kind, ""}] || o.Unknown[Key{p.Kind, check}] ||
 		slices.Contains(o.Offline, p.Observer)
+}
+
+// describeEnd says why a problem is over, or returns "".
+func (o Observation) describeEnd(key Key) string {
+	if key.Kind == kindNode && o.Ends[key] == "" { // every node of the cluster has an end, or is unknown
+		return key.Subject + " was removed from the cluster"
+	}
+	return o.Ends[key]
 }

@@ -26,6 +26,7 @@ type service struct {
 	availability.Resource
 	outage   ops.Incident       // the latest
 	failover ops.Incident       // the latest that a fault has caused
+	faults   []string           // the node of each such outage, oldest first
 	failures []ops.FailureShown // newest first
 	stuck    string             // why doctor expects it to stay down
 }
@@ -52,7 +53,7 @@ func (s *survey) listServices() (list []*service, byID map[string]*service) {
 		if r := byID[outage.Resource]; r != nil {
 			r.outage = outage
 			if isFault(outage) && outage.Recovered {
-				r.failover = outage
+				r.failover, r.faults = outage, append(r.faults, outage.Node)
 			}
 		}
 	}
@@ -168,11 +169,26 @@ func (s *survey) reportRecovery(r *service) {
 	} else if p.At.Equal(r.failover.Start) && !slices.Contains(r.Nodes, from) {
 		p.Summary = fmt.Sprintf("%s failed over from %s to %s", r.ID, from, where)
 	}
+	p.Place = where
+	if len(r.faults) > 1 {
+		p.Summary += " (" + describeRepetition(r, from) + ")"
+	}
 	if len(r.failures) > 0 && s.isRecent(r.failures[0].At) {
 		p.Details = append(describeFailures(r.failures[:1]), p.Details...)
 		p.Remedy = r.failures[0].Remedy + ": " + r.failures[0].Command
 	}
 	s.report(p)
+}
+
+// describeRepetition also names an earlier move, because the latest failure may have replaced its event.
+func describeRepetition(r *service, failedOn string) string {
+	text := fmt.Sprintf("%d failures within an hour", len(r.faults))
+	for _, node := range slices.Backward(r.faults) {
+		if node != "" && !slices.Contains(r.Nodes, node) && slices.Contains(r.Nodes, failedOn) {
+			return text + "; it has moved from " + node
+		}
+	}
+	return text
 }
 
 func describeFailures(list []ops.FailureShown) (lines []string) {

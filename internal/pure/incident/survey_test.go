@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -122,7 +123,7 @@ func (s *scene) perform(verb, name, node string) {
 	case "ban":
 		s.configure(fmt.Sprintf("location no-%s %s -inf: %[1]s", node, name))
 	case "crash":
-		state.CIB, err = insight.Die(root, intent.Resource(root, name).Elem, "n1", s.Now)
+		state.CIB, err = insight.Die(root, intent.Resource(root, name).Elem, cmp.Or(node, "n1"), s.Now)
 	case "standby":
 		state.CIB = forecast.Standby(name)(root)
 	case "shutdown":

@@ -33,15 +33,18 @@ func (h history) covers(now time.Time, p Problem) bool {
 		if !p.Event && p.At.IsZero() {
 			return false
 		}
+		if x.Event && x.Place != p.Place && p.At.After(x.At) && now.Sub(x.Ended) < longDelay {
+			return false // the resource was moving while its previous failure was reported
+		}
 		return x.At.Equal(p.At) || !x.Ended.Before(p.At) && x.Ended.Sub(now) < maxSkew
 	})
 }
 
 // measureDamping returns the pause that recent repetitions call for, and when the last one ended.
-func (h history) measureDamping(now time.Time, event bool) (pause time.Duration, last time.Time) {
+func (h history) measureDamping(now time.Time, p Problem) (pause time.Duration, last time.Time) {
 	count := 0
 	for _, x := range h {
-		if age := now.Sub(x.Ended); x.Event == event && age < flapWindow && age > -maxSkew {
+		if age := now.Sub(x.Ended); x.Event == p.Event && x.Place == p.Place && age < flapWindow && age > -maxSkew {
 			count++
 			last = x.Ended
 		}
@@ -92,7 +95,7 @@ func (m *Machine) Observe(now time.Time, o Observation) {
 	soon := now.Add(shortDelay / 2) // what is nearly due goes into the same message
 	for _, x := range m.ledger.list {
 		if since, gone := m.tracker.goneSince[x.ID]; gone && soon.Sub(since) >= x.Quiet {
-			x.Ended, x.Resolution, x.Overview = since.UTC(), o.Ends[x.Key], o.Overview
+			x.Ended, x.Resolution, x.Overview = since.UTC(), o.describeEnd(x.Key), o.Overview
 			m.ledger.markChanged(x)
 			delete(m.tracker.goneSince, x.ID)
 		}
@@ -132,7 +135,7 @@ func (m *Machine) updateCandidates(now time.Time, o Observation, known map[Key]h
 			c := candidate{Problem: p, since: cmp.Or(since[id], now)}
 			c.due = c.since.Add(p.Delay)
 			if event {
-				pause, last := known[p.Key].measureDamping(now, true)
+				pause, last := known[p.Key].measureDamping(now, p)
 				c.due = slices.MaxFunc([]time.Time{c.due, last.Add(pause), due[identity{p.Key, false}]}, time.Time.Compare)
 			}
 			due[id] = c.due
@@ -168,7 +171,7 @@ func (m *Machine) updateOpen(now time.Time, o Observation) {
 func (m *Machine) begin(now time.Time, c candidate, overview string, earlier history) *Incident {
 	x := Incident{ID: fmt.Sprintf("%d-%d-%d", now.UnixMilli(), m.self, len(m.ledger.list)), Problem: c.Problem,
 		Began: cmp.Or(c.At, c.since).UTC(), Overview: overview}
-	pause, _ := earlier.measureDamping(now, c.Event)
+	pause, _ := earlier.measureDamping(now, c.Problem)
 	note := "This keeps happening, so repetitions are reported less often."
 	if c.Event {
 		x.Ended = now.UTC()
