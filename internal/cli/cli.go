@@ -81,7 +81,7 @@ func runCommand(ctx context.Context, env *face.Env, args []string, errorPrefix s
 	installGuard(s, root)
 	root.SetArgs(args)
 	err := executeCheckingHelp(ctx, root)
-	if text := face.Describe(err); text != "" {
+	if text := face.Describe(explainRemoval(env, err)); text != "" {
 		env.Errorf("%s: %s\n", errorPrefix, text)
 	}
 	return face.CodeOf(err)

@@ -83,7 +83,7 @@ func Run(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return err
 	}
-	if err := cmp.Or(checkNotRetired(cfg), prepare(cfg)); err != nil {
+	if err := cmp.Or(CheckNotRetired(cfg), prepare(cfg)); err != nil {
 		return err
 	}
 	defer keepHosts(cfg, file.hosts)()
@@ -142,7 +142,7 @@ func Run(ctx context.Context, cfg Config) error {
 	links.AwaitStops()
 	c.stop()
 	cfg.Log.Info("daemon stopped", "event", "end", "why", why)
-	return checkNotRetired(cfg)
+	return CheckNotRetired(cfg)
 }
 
 func logStart(cfg Config, c *conf.Config, self conf.Node, sameBoot bool) {

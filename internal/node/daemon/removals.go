@@ -70,8 +70,8 @@ func stampConfigFile(cfg Config) string {
 	return fmt.Sprintln(info.ModTime().UnixNano(), info.Size())
 }
 
-// checkNotRetired fails on a removed node, until it has received another configuration file.
-func checkNotRetired(cfg Config) error {
+// CheckNotRetired fails on a removed node, until it has received another configuration file.
+func CheckNotRetired(cfg Config) error {
 	path := filepath.Join(cfg.StateDir, retiredName)
 	if stamp, err := os.ReadFile(path); err != nil || string(stamp) != stampConfigFile(cfg) {
 		return nil
