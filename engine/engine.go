@@ -202,7 +202,7 @@ func (e *Engine) Quorum() quorum.State { return e.votes }
 func (e *Engine) Wake() time.Duration {
 	var w time.Duration
 	for _, t := range []time.Duration{e.ring.Wake(), e.quorum.Wake(), e.control.Wake(), e.lrm.Wake(), e.takeovers.machine.Wake(),
-		e.loops.Wake(),
+		e.loops.Wake(), e.replica.Wake(),
 		e.fence.Wake(), e.attributes.Wake(), e.shutdown.Wake(), e.disk.retryAt, e.remotes.Wake(), e.cleanups.Wake(), e.orders.Wake(), e.errands.wake(e.now), e.alarms.wake()} {
 		if t != 0 && (w == 0 || t < w) {
 			w = t
@@ -319,6 +319,7 @@ func (e *Engine) tick() {
 	e.apply(e.orders.Tick(e.now.Mono))
 	e.published.outdated = e.alarms.expire(e.now.Mono) || e.published.outdated
 	e.retryWrites()
+	e.replicaOut(e.replica.Expire(e.now.Mono))
 }
 
 func (e *Engine) wall() int64 { return e.now.Wall.Unix() }

@@ -10,6 +10,7 @@ import (
 	"mainstay/lrm"
 	"mainstay/member"
 	"mainstay/quorum"
+	"mainstay/replica"
 	"mainstay/ring"
 	"mainstay/takeover"
 )
@@ -155,9 +156,14 @@ func absences(list []peers.Absence) (out []Absence) {
 	return out
 }
 
-// excuseMonitors tells the executor if an agent is waiting for a suspect member.
+// excuseMonitors tells the executor if an agent is waiting for a suspect member, or for a fencing race.
 func (e *Engine) excuseMonitors() {
-	if anyClient(e.clients, func(c waitingClient) bool { return c.agentEdit }) && len(e.peers.Suspects(e.view)) > 0 {
-		e.lrmIn(lrm.Stalled{Tolerance: e.StallTolerance()})
+	limit := e.StallTolerance()
+	if e.cfg.Conf.Quorum.TwoNode {
+		limit += replica.RaceLimit
+	}
+	agentWaits := anyClient(e.clients, func(c waitingClient) bool { return c.agentEdit })
+	if agentWaits && (len(e.peers.Suspects(e.view)) > 0 || e.replica.IsRacing()) {
+		e.lrmIn(lrm.Stalled{Tolerance: limit})
 	}
 }

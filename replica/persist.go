@@ -88,7 +88,7 @@ func (r *Replica) answer(out []Effect) []Effect {
 	left := r.waiting[:0]
 	for _, w := range r.waiting {
 		switch {
-		case w.index > safe:
+		case w.index > safe, r.awaitsRace(w):
 			left = append(left, w)
 		default:
 			out = append(out, r.acknowledge(w))

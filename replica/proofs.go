@@ -106,7 +106,7 @@ func listProofs(old, root *cib.Elem, u *Update) (list Unproven) {
 }
 
 func (r *Replica) canProve() bool {
-	return r.phase == synced && !r.yields() && r.CheckStorage(OneDisk) == nil
+	return r.phase == synced && !r.yields() && !r.IsRacing() && r.CheckStorage(OneDisk) == nil
 }
 
 func (r *Replica) confirmProofs() {

@@ -85,14 +85,15 @@ type Replica struct {
 	joined      uint64
 	vouched     uint64
 	kept        Kept
-	mandate     uint64    // of the configuration
-	rival       bool      // while this view has quorum, so may another
-	claimed     bool      // this view has the mandate
-	pledges     uint64    // see pledgesWord
-	provisional uint64    // see provisionalWord
-	partial     bool      // see Install.Partial
-	base        *cib.Elem // before the first change that a later quorum may lack
-	common      *cib.Elem // the last CIB that every later quorum was known to have
+	mandate     uint64        // of the configuration
+	rival       bool          // while this view has quorum, so may another
+	raceEnds    time.Duration // see RaceLimit; 0: there is no race
+	claimed     bool          // this view has the mandate
+	pledges     uint64        // see pledgesWord
+	provisional uint64        // see provisionalWord
+	partial     bool          // see Install.Partial
+	base        *cib.Elem     // before the first change that a later quorum may lack
+	common      *cib.Elem     // the last CIB that every later quorum was known to have
 	ancestry    Ancestry
 	records     recordLog
 	listed      []cib.ListedNode
@@ -443,7 +444,9 @@ func (r *Replica) apply(u *Update) []Effect {
 	}
 	if u.Quorate != nil || len(u.Gone)+len(u.Left) > 0 {
 		out = r.flush(r.claim(out))
-		r.confirmProofs()
+		if r.confirmProofs(); r.raceEnds != 0 {
+			out = r.answer(out)
+		}
 	}
 	return out
 }

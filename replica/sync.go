@@ -35,6 +35,7 @@ func (r *Replica) install(now time.Duration, in Install) []Effect {
 		r.waiting[i].index = 1 // on disk with what the view agrees on
 	}
 	r.proofs.beginView()
+	r.beginRace(now, in)
 	h := Head{
 		Ring: in.View.Ring, Name: r.cfg.Name,
 		Version: r.rankedVersion(), Provisional: r.provisional, Hash: hashOf(r.root),
