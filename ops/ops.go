@@ -43,7 +43,7 @@ type (
 		CIB       bool `json:"-" query:"cib" doc:"include the CIB from which the state was derived"`
 		NoHistory bool `json:"-" query:"no_history" doc:"omit the operation history (<lrm>) from the included CIB"`
 	}
-	// ReadDisplay asks for the same in the form of "mainstay status --json".
+	// ReadDisplay asks for the same in the form of "mainstay status -o json".
 	ReadDisplay struct{}
 	// ReadNode asks for the state of the node's daemon.
 	ReadNode struct{}

@@ -23,7 +23,7 @@ type Route struct {
 func Routes() []Route {
 	return append([]Route{
 		{"GET", "/v1/status", ReadStatus{}, Status{}, "Get the state of the cluster and of this node"},
-		{"GET", "/v2/status", ReadDisplay{}, json.RawMessage{}, "Get the cluster state in the format of \"mainstay status --json\""},
+		{"GET", "/v2/status", ReadDisplay{}, json.RawMessage{}, "Get the cluster state in the format of \"mainstay status -o json\""},
 		{"GET", "/v1/node", ReadNode{}, State{}, "Get the state of this node's daemon, even if it has no configuration yet"},
 		{"GET", "/v1/node/log", ReadDaemonLog{}, []LogEntry{}, "Get the end of the node daemon's log, newest first"},
 		{"GET", "/v1/ping", Ping{}, Pong{}, "Wait until a member's daemon replies; returns 404 if the node is not a member, or leaves"},
