@@ -3,6 +3,8 @@ package sim
 import (
 	"testing"
 	"time"
+
+	"mainstay/replica"
 )
 
 // While two nodes do not see each other both have quorum, and both may be asked for
@@ -17,13 +19,14 @@ func TestSimApart(t *testing.T) {
 	if c.operator.apart {
 		t.Error("two parts are said to have answered before anything happened")
 	}
-	faults := []Fault{{Kind: DeviceSlow, By: 10 * time.Second}, {Kind: LinkCut, Node: "n1", Link: AllLinks}}
+	faults := []Fault{{Kind: DeviceFails, Times: -1}, {Kind: LinkCut, Node: "n1", Link: AllLinks}}
 	for _, f := range faults {
 		c.Inject(f)
 	}
 	if !c.RunWhile(func() bool { return len(c.State("n1").View.Members) > 1 || len(c.State("n2").View.Members) > 1 }, c.Now+time.Minute) {
 		t.Fatal("they still see each other")
 	}
+	c.Run(c.Now + replica.RaceLimit)
 	change := func(node, value string) {
 		t.Helper()
 		answered := false
@@ -54,12 +57,12 @@ func TestSimApart(t *testing.T) {
 // its own, which no cluster could have kept.
 func TestSimApartAndDamaged(t *testing.T) {
 	s := Scenario{Seed: 1, Options: Options{Nodes: 2, Token: time.Second, CIB: Sample(2)}, Steps: []Step{
-		{Fault: Fault{Kind: DeviceSlow, By: 10 * time.Second}},
+		{Fault: Fault{Kind: DeviceFails, Times: -1}},
 		{Fault: Fault{Kind: DiskTorn, Node: "n1"}},
 		{Fault: Fault{Kind: LinkCut, Node: "n2", Link: AllLinks}},
-		{At: 2 * time.Second, Wish: Wish{Kind: Prefer, By: "n1", Resource: "db", Node: "n1"}},
-		{At: 2 * time.Second, Wish: Wish{Kind: Prefer, By: "n2", Resource: "db", Node: "n2"}},
-		{At: 3 * time.Second, Fault: Fault{Kind: PowerLoss, Node: "n1"}},
+		{At: replica.RaceLimit + 2*time.Second, Wish: Wish{Kind: Prefer, By: "n1", Resource: "db", Node: "n1"}},
+		{At: replica.RaceLimit + 2*time.Second, Wish: Wish{Kind: Prefer, By: "n2", Resource: "db", Node: "n2"}},
+		{At: replica.RaceLimit + 3*time.Second, Fault: Fault{Kind: PowerLoss, Node: "n1"}},
 	}}
 	for _, problem := range s.Play().Problems {
 		t.Error(problem)
