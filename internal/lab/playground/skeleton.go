@@ -68,7 +68,7 @@ func (s *skeleton) populate() error {
 		return err
 	}
 	defer root.Close()
-	for _, dir := range []string{"etc", "usr/sbin"} { // an absolute link would send later writes to the host
+	for _, dir := range []string{"etc", "usr/bin", "usr/sbin"} { // an absolute link would send later writes to the host
 		_, err := root.Stat(dir)
 		errs = append(errs, err)
 	}
@@ -144,5 +144,5 @@ func (s *skeleton) mergeUsers() error {
 		}
 	}
 	return errors.Join(file{Path: s.dir + "/usr/sbin/runuser", Mode: 0o755, Text: runuserScript}.write(),
-		file{Path: s.dir + "/usr/sbin/su", Mode: os.ModeSymlink, Text: "runuser"}.write())
+		file{Path: s.dir + "/usr/bin/su", Mode: os.ModeSymlink, Text: "../sbin/runuser"}.write())
 }
