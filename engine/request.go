@@ -174,6 +174,7 @@ func (e *Engine) edit(in Request, b ops.Edit) {
 		}
 	}
 	e.ask(client, u, status || e.replica.Sick())
+	e.excuseMonitors() // the response may come too shortly before a monitor's timeout
 }
 
 func anyClient(clients map[uint64]waitingClient, matches func(waitingClient) bool) bool {

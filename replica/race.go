@@ -19,7 +19,7 @@ func (r *Replica) beginRace(now time.Duration, in Install) {
 	switch {
 	case !in.Rival || len(in.View.Members) > 1:
 		r.raceEnds = 0
-	case in.Parted:
+	case in.Parted, r.phase == alone && r.cfg.SameBoot: // the previous daemon may have been in a race
 		r.raceEnds = now + RaceLimit
 	}
 }
@@ -29,8 +29,11 @@ func (r *Replica) IsRacing() bool {
 	return r.raceEnds != 0 && r.anyLost() && option.FencingEnabled.Get(cib.OptionsAsWritten(r.root))
 }
 
-// awaitsRace exempts the changes that promise no durability.
-func (r *Replica) awaitsRace(w wait) bool { return w.kept && w.storage != NoDisk && r.IsRacing() }
+// awaitsRace exempts the changes that promise no durability, such as the forced revocation of an
+// expired ticket.
+func (r *Replica) awaitsRace(w wait) bool {
+	return w.kept && !w.force && w.storage != NoDisk && r.IsRacing()
+}
 
 // Wake returns when Expire is due, or 0.
 func (r *Replica) Wake() time.Duration { return r.raceEnds }

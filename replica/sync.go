@@ -24,6 +24,7 @@ func (r *Replica) install(now time.Duration, in Install) []Effect {
 	reigns := r.phase == synced && hasQuorum(r.root) && r.claimed && !in.Parted
 	r.overtaken(in.View)
 	r.vouch()
+	r.beginRace(now, in)
 	r.phase, r.view, r.ending, r.claimed, r.rival = heads, in.View, false, false, in.Rival
 	r.heads = map[member.NodeID]*Head{}
 	r.negotiate()
@@ -35,7 +36,6 @@ func (r *Replica) install(now time.Duration, in Install) []Effect {
 		r.waiting[i].index = 1 // on disk with what the view agrees on
 	}
 	r.proofs.beginView()
-	r.beginRace(now, in)
 	h := Head{
 		Ring: in.View.Ring, Name: r.cfg.Name,
 		Version: r.rankedVersion(), Provisional: r.provisional, Hash: hashOf(r.root),
