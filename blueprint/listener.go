@@ -1,0 +1,6 @@
+package blueprint
+
+// Listener is a socket on which a component accepts connections.
+type Listener struct{}
+
+func (s service) listListeners(c *Cloud) []Listener { return nil }
