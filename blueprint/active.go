@@ -128,14 +128,15 @@ func (t activeActive) databaseSettings(n Node) []setting {
 	// final comma allows any other donor.
 	donors := subtract(listNames(t.Nodes), []string{n.Name})
 	slices.Reverse(donors)
-	return in("mysqld",
+	return slices.Concat(in("mysqld",
 		"wsrep_on", "ON", "wsrep_provider", "/usr/lib/galera/libgalera_smm.so",
 		"wsrep_cluster_name", "openstack", "wsrep_cluster_address", "gcomm://"+strings.Join(members, ","),
 		"wsrep_node_name", n.Name, "wsrep_node_address", n.Address.String(),
-		"wsrep_sst_method", "rsync", "wsrep_sst_donor", strings.Join(donors, ",")+",",
+		"wsrep_sst_method", "rsync", "wsrep_sst_donor", strings.Join(donors, ",")+","),
 		// An unresponsive member delays every commit until the others drop it.
-		"wsrep_provider_options", "evs.keepalive_period=PT0.2S; evs.inactive_check_period=PT0.1S; evs.suspect_timeout=PT1S; evs.join_retrans_period=PT0.2S; evs.inactive_timeout=PT5S",
-		"default_storage_engine", "InnoDB", "binlog_format", "ROW", "innodb_autoinc_lock_mode", "2")
+		providerOptions("evs.keepalive_period=PT0.2S", "evs.inactive_check_period=PT0.1S", "evs.suspect_timeout=PT1S",
+			"evs.join_retrans_period=PT0.2S", "evs.inactive_timeout=PT5S"),
+		in("mysqld", "default_storage_engine", "InnoDB", "binlog_format", "ROW", "innodb_autoinc_lock_mode", "2"))
 }
 
 // maxControllers is the largest number of nodes that a cluster can have.

@@ -24,6 +24,8 @@ type File struct {
 	change func(have string) string
 	guard  func(have string) error // may be nil
 
+	between string // separates keys from values; "" unless the file is edited by key
+
 	allReaders bool // Reads is complete, and does not include all agents of the service
 }
 
@@ -40,6 +42,8 @@ type setting struct {
 	section, key, value string
 	keep                bool // if the file has the key, its value stays
 	gone                bool // the key must not be there
+
+	item string // the name of the list item to which the setting is limited, or ""
 }
 
 // in makes settings of a section: name, value, name, value …
@@ -62,7 +66,7 @@ func unset(list []setting) []setting {
 // lines is a file of which only some lines are the cloud's. Between a new key and its
 // value stands what the file's language wants there.
 func lines(path, owner string, mode uint32, between string, parts ...[]setting) File {
-	return File{Path: path, Owner: owner, Mode: mode, change: func(have string) string {
+	return File{Path: path, Owner: owner, Mode: mode, between: between, change: func(have string) string {
 		f := readINI(have)
 		f.apply(between, parts...)
 		return f.String()
@@ -72,6 +76,8 @@ func lines(path, owner string, mode uint32, between string, parts ...[]setting) 
 func (f *ini) apply(between string, parts ...[]setting) {
 	for _, s := range slices.Concat(parts...) {
 		switch {
+		case s.item != "":
+			f.mergeItem(s, between)
 		case s.gone:
 			f.drop(s.section, s.key)
 		case s.keep && f.find(s.section, s.key) >= 0:

@@ -113,7 +113,9 @@ func ovnFiles(s *site) []File {
 	northd := whole("/etc/ovn/ovn-northd-db-params.conf", "root:root", 0o644,
 		fmt.Sprintf("--ovnnb-db=%s --ovnsb-db=%s\n", s.listRemotes(northboundPort), s.listRemotes(southboundPort)))
 	ml2 := lines(ml2Conf, "root:neutron", 0o640, " = ",
-		in("ml2", "mechanism_drivers", "ovn"), in("ml2_type_geneve", "max_header_size", "38"), unset(in("ml2_type_geneve", "vni_ranges", "1:65536")),
+		listItems("ml2", "mechanism_drivers", "ovn"),
+		removed(listItems("ml2", "mechanism_drivers", "openvswitch", "l2population")), // Debian's
+		in("ml2_type_geneve", "max_header_size", "38"), unset(in("ml2_type_geneve", "vni_ranges", "1:65536")),
 		in("ovn", "ovn_nb_connection", s.listRemotes(northboundPort), "ovn_sb_connection", s.listRemotes(southboundPort), "ovn_metadata_enabled", "true"),
 		reconnectSettings())
 	ml2 = amend(ml2, func(f *ini) {
