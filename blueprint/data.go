@@ -41,13 +41,14 @@ func (c *Cloud) BrokerNodes() []string {
 // be in /etc/hosts.
 func brokerFiles(s *site) []File {
 	at := s.listens()
-	settings := in("", "listeners.tcp.1", at+":5672", "load_definitions", "/etc/rabbitmq/openstack.json")
+	settings := in("", "listeners.tcp.1", at+":5672", "load_definitions", "/etc/rabbitmq/openstack.json",
+		"distribution.listener.interface", at)
 	out := []File{
 		lines("/etc/rabbitmq/rabbitmq-env.conf", "root:root", 0o644, "=", in("", "USE_LONGNAME", "true", "NODENAME", "rabbit@"+at)),
 		lines("/etc/rabbitmq/rabbitmq.conf", "root:rabbitmq", 0o640, " = ", settings, s.topology().brokerSettings(), s.permitClassicQueues(), s.hastenFailureDetection()),
 		whole("/etc/rabbitmq/openstack.json", "root:rabbitmq", 0o640, s.definitions()),
 	}
-	return append(out, s.topology().brokerStorageFiles(s)...)
+	return slices.Concat(out, portMapperFiles(s), s.topology().brokerStorageFiles(s))
 }
 
 // definitions are what the broker makes sure of at each start: the services' user, and

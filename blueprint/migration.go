@@ -69,7 +69,8 @@ func (s *site) migrationTLSFiles() []BundleFile {
 	add(certificate, "root:root", 0o644, "/etc/pki/libvirt/servercert.pem", "/etc/pki/libvirt/clientcert.pem", qemuPKI+"/server-cert.pem", qemuPKI+"/client-cert.pem")
 	add(key, "root:root", 0o600, "/etc/pki/libvirt/private/serverkey.pem", "/etc/pki/libvirt/private/clientkey.pem")
 	add(key, "root:libvirt-qemu", 0o640, qemuPKI+"/server-key.pem", qemuPKI+"/client-key.pem")
-	qemu := bundleINI("/etc/libvirt/qemu.conf", "root:root", 0o600, in("", "migrate_tls_x509_cert_dir", `"`+qemuPKI+`"`, "migrate_tls_x509_verify", "1"))
+	qemu := bundleINI("/etc/libvirt/qemu.conf", "root:root", 0o600, in("", "migrate_tls_x509_cert_dir", `"`+qemuPKI+`"`, "migrate_tls_x509_verify", "1"),
+		in("", "migration_address", `"`+s.node.Address.String()+`"`)) // by default, QEMU listens on all addresses
 	qemu.Restart, qemu.Finally = false, restartLibvirt()
 	return append(files, qemu)
 }
