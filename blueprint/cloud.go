@@ -32,6 +32,7 @@ type Cloud struct {
 	Own      string // file of passwords that exist already, "" if all are drawn
 
 	TLS         TLS           // "" until ApplyDefaults, if the description does not set it
+	InternalTLS bool          // of MariaDB, RabbitMQ and OVN; see ChooseInternalTLS
 	Certificate []string      // the operator's PEM files for the public address
 	KeyRotation time.Duration // between rotations of the Fernet keys; 0 if not set, or Never
 	ReplyQueues QueueType     // "" until ChooseReplyQueues, if the description does not set it
@@ -131,6 +132,7 @@ func keys() []key {
 		{"queue_disk", func(r *reader, p conf.Pair) { r.cloud.Queue = r.disk(p, "rabbitmq") }},
 		{"hyperconverged", func(r *reader, p conf.Pair) { r.cloud.Hyperconverged = r.boolean(p) }},
 		{"tls", (*reader).readTLS},
+		{"internal_tls", func(r *reader, p conf.Pair) { r.cloud.InternalTLS = r.boolean(p) }},
 		{"certificate", (*reader).readCertificate},
 		{"key_rotation", (*reader).readKeyRotation},
 	}
