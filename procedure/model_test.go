@@ -53,6 +53,7 @@ type model struct {
 	stale     map[string]bool    // nodes whose replica is behind
 	deaf      map[string]bool    // nodes on which the services do not answer
 	outlets   map[string]string  // the node that fencing a node really restarts
+	releases  map[string]string  // of OpenStack, by node
 	watched   map[string]time.Time
 }
 
@@ -178,6 +179,7 @@ func (m *model) perform(t Task) Result {
 	r := Result{Boot: fmt.Sprint(m.boots[t.Node]), HasSystemd: true, StartsAtBoot: true, Listeners: []netip.AddrPort{netip.MustParseAddrPort("0.0.0.0:80")}}
 	switch t.Kind {
 	case Inspect:
+		r.OpenStack = m.releases[t.Node]
 		for _, p := range t.Replicas {
 			r.Replicas = append(r.Replicas, p.Result(map[bool]ops.ReplicaState{false: ops.ReplicaCurrent, true: ops.ReplicaBehind}[m.stale[t.Node]], "lag"))
 		}

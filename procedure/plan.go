@@ -63,6 +63,7 @@ func Plan(q Proposal) (*Record, error) {
 	p.checkCluster()
 	if q.Kind == ops.ProcedurePatch {
 		p.planPatch()
+		p.recordReleases()
 	} else {
 		p.planSwitches()
 		p.planFencing()

@@ -42,7 +42,8 @@ func (r *Record) hasTouchedNode() bool { return r.Cursor.Attempts > 0 || len(r.C
 
 // awaitRecheck reports whether resources may move to a patched node.
 func (m *machine) awaitRecheck() bool {
-	return m.step().Kind != ops.StepPatch || !m.hasTouchedNode() || m.awaitProbes() && m.awaitStartChecks()
+	return m.step().Kind != ops.StepPatch || !m.hasTouchedNode() ||
+		m.awaitProbes() && m.awaitSameRelease() && m.awaitStartChecks()
 }
 
 // awaitProbes has the cluster find, and stop, what the command has started. It would otherwise adopt a

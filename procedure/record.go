@@ -67,6 +67,8 @@ type Record struct {
 	HeedsFindings bool     `json:"heeds_findings,omitempty"` // a critical finding holds up the next step
 
 	Ports map[string][]netip.AddrPort `json:"ports,omitempty"` // see ProbeSources
+
+	Releases map[string]string `json:"releases,omitempty"` // of OpenStack at the start, by node
 }
 
 // cursor is the state of the current step.

@@ -88,6 +88,7 @@ type Result struct {
 	StartsAtBoot bool             `json:",omitempty"`
 	Listeners    []netip.AddrPort `json:",omitempty"` // TCP
 	Replicas     []ops.Replica    `json:",omitempty"`
+	OpenStack    string           `json:",omitempty"` // the installed release; older versions omit it
 
 	Jobs     []string              `json:",omitempty"` // IDs of those that are running
 	Problems []ops.ResourceProblem `json:",omitempty"`

@@ -80,6 +80,9 @@ func (e *Executor) inspect(ctx context.Context, t procedure.Task) (procedure.Res
 		return procedure.Result{}, err
 	}
 	r := procedure.Result{HasSystemd: e.systemd, Jobs: jobs}
+	if r.OpenStack, err = describeOpenStack(pythonPackages); err != nil {
+		return r, err
+	}
 	if dir, err := e.findJob(t.ID); err == nil && !hostfs.Exists(dir) {
 		r.Job = procedure.JobAbsent
 	}
