@@ -84,6 +84,8 @@ func listClusterWarnings() []record {
 		{NodeOffline, ":NODE", "A cluster node is offline."},
 		{Maintenance, "[:stop-all-resources]", "The cluster stops all resources, or is in maintenance mode, in " +
 			"which failover is not checked."},
+		{resourceStarting, ":RESOURCE", "An enabled resource serves no clients yet, because its start or " +
+			"promotion is pending."},
 		{FencingDisabled, "", "`stonith-enabled` is false."},
 		{FenceDeviceFailing, ":DEVICE:NODE", "The device failed its [check](#fence-devices) on that node, or " +
 			"its `privlvl` is too low to switch the power."},

@@ -151,6 +151,7 @@ func Diagnose(state *ops.State, now time.Time) ops.Findings {
 	d.checkStorageFencing()
 	d.checkSplitBrainSettings()
 	d.checkDown()
+	d.checkStarting()
 	d.checkLoops()
 	d.checkReplicas()
 	d.checkCommits()

@@ -23,8 +23,7 @@ const electionTime = time.Minute
 // checkDown reports resources that should run, do not, and are not about to. Other findings cover
 // a cluster that cannot act at all.
 func (d *diagnosis) checkDown() {
-	isUnclean := func(n status.Node) bool { return n.Unclean }
-	if !d.state.Quorum.Quorate || d.cluster.Maintenance || d.cluster.StopAll || slices.ContainsFunc(d.cluster.Nodes, isUnclean) {
+	if !d.canAct() {
 		return
 	}
 	var plan *sched.Result
@@ -62,6 +61,12 @@ func (d *diagnosis) checkDown() {
 	}
 }
 
+// canAct reports whether the cluster may start resources.
+func (d *diagnosis) canAct() bool {
+	return d.state.Quorum.Quorate && !d.cluster.Maintenance && !d.cluster.StopAll &&
+		!slices.ContainsFunc(d.cluster.Nodes, func(n status.Node) bool { return n.Unclean })
+}
+
 // primitivesOf lists the primitives of a resource, with all their instances.
 func primitivesOf(r *status.Resource) (out []*status.Resource) {
 	if r.Kind == status.Primitive {
@@ -75,10 +80,17 @@ func primitivesOf(r *status.Resource) (out []*status.Resource) {
 
 // findDown returns the first primitive of a resource that is wanted and has no working instance.
 func (d *diagnosis) findDown(top *status.Resource) *status.Resource {
+	return d.findWithout(top, isActive)
+}
+
+func isActive(r *status.Resource) bool { return len(r.Places) > 0 && (!r.Failed || r.FailIgnored) }
+
+// findWithout returns the first primitive of a resource that is wanted and has no instance that counts.
+func (d *diagnosis) findWithout(top *status.Resource, counts func(*status.Resource) bool) *status.Resource {
 	all, works := primitivesOf(top), map[string]bool{}
 	name := func(r *status.Resource) string { return cmp.Or(string(r.Part), r.BaseID) } // the parts of a bundle's replicas are numbered
 	for _, r := range all {
-		works[name(r)] = works[name(r)] || len(r.Places) > 0 && (!r.Failed || r.FailIgnored)
+		works[name(r)] = works[name(r)] || counts(r)
 	}
 	for _, r := range all {
 		configured := cmp.Or(d.config.Resource(r.BaseID), d.config.Resource(top.BaseID))
