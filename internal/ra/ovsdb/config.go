@@ -2,6 +2,7 @@ package ovsdb
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/netip"
 	"os"
@@ -18,15 +19,16 @@ type Database struct {
 	name, globalTable    string
 	clientPort, raftPort uint16
 	root                 string // of the file system
+	tls                  TLS
 }
 
 // FindDatabase returns the database "nb" or "sb".
 func FindDatabase(kind string) (Database, error) {
 	switch kind {
 	case "nb":
-		return Database{kind, "OVN_Northbound", "NB_Global", 6641, 6643, "/"}, nil
+		return Database{kind, "OVN_Northbound", "NB_Global", 6641, 6643, "/", TLS{}}, nil
 	case "sb":
-		return Database{kind, "OVN_Southbound", "SB_Global", 6642, 6644, "/"}, nil
+		return Database{kind, "OVN_Southbound", "SB_Global", 6642, 6644, "/", TLS{}}, nil
 	}
 	return Database{}, fmt.Errorf("invalid database %q: expected nb or sb", kind)
 }
@@ -46,7 +48,7 @@ func (d Database) schemaFile() string {
 }
 
 func (d Database) raftAddress(host netip.Addr) string {
-	return "tcp:" + netip.AddrPortFrom(host, d.raftPort).String()
+	return d.tls.scheme() + netip.AddrPortFrom(host, d.raftPort).String()
 }
 
 // reportAttribute is the transient attribute with a node's ovndb.Report.
@@ -67,11 +69,12 @@ func (d Database) readInstalledVersion() (string, error) {
 	return schema.Version, nil
 }
 
-// Config holds the parameters that can change while the server runs.
+// Config holds the parameters. All but TLS can change while the server runs.
 type Config struct {
 	Members         ovndb.Members
 	ElectionTimer   time.Duration
 	InactivityProbe time.Duration
+	TLS             TLS
 }
 
 // ParseConfig reads the parameters of a resource.
@@ -88,5 +91,9 @@ func ParseConfig(param func(name string) string) (Config, error) {
 	if err != nil || probe != 0 && probe < 1000 {
 		return Config{}, fmt.Errorf("invalid inactivity_probe %q: expected at least 1000 milliseconds, or 0", param("inactivity_probe"))
 	}
-	return Config{members, time.Duration(timer) * time.Millisecond, time.Duration(probe) * time.Millisecond}, nil
+	files := TLS{Certificate: param("certificate"), Authority: param("ca_file")}
+	if files != (TLS{}) && (!filepath.IsAbs(files.Certificate) || !filepath.IsAbs(files.Authority)) {
+		return Config{}, errors.New("invalid certificate or ca_file: expected two absolute paths, or neither")
+	}
+	return Config{members, time.Duration(timer) * time.Millisecond, time.Duration(probe) * time.Millisecond, files}, nil
 }

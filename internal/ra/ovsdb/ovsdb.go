@@ -69,6 +69,7 @@ type Member struct {
 
 // NewMember returns the local instance. Stop and Probe do not use config.
 func NewMember(db Database, config Config, cluster Cluster, log io.Writer) *Member {
+	db.tls = config.TLS
 	return &Member{config: config, cluster: cluster, log: log, db: db, server: server{db}, store: store{Database: db}}
 }
 
@@ -81,6 +82,9 @@ func (m *Member) CheckInstalled(ctx context.Context) error {
 	}
 	if _, err := m.db.readInstalledVersion(); err != nil {
 		return fmt.Errorf("%w; install ovn-central", err)
+	}
+	if _, err := m.db.tls.newDialer(); err != nil {
+		return err
 	}
 	var usage strings.Builder
 	if runTool(ctx, &usage, "ovsdb-server", "--help") == nil && !strings.Contains(usage.String(), "--config-file") {
@@ -282,6 +286,8 @@ func (m *Member) run(ctx context.Context, f ovndb.Facts) error {
 	if err == nil && c.State == ovndb.Joining {
 		// The members may have changed, and ovsdb-server refuses a copy that does not list it yet.
 		err = m.store.prepareJoin(c.Cluster, c.header.ServerID, m.findHost(f), f.ListContacts())
+	} else if err == nil && !strings.HasPrefix(c.header.Local, m.db.tls.scheme()) {
+		err = m.store.changeScheme()
 	}
 	if err == nil {
 		err = m.server.start(ctx, m.findHost(f), m.config.InactivityProbe)

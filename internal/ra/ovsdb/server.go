@@ -76,7 +76,8 @@ func (s server) readSchemaVersion(ctx context.Context, host netip.Addr) string {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 	var schema struct{ Version string }
-	if call(ctx, "tcp", netip.AddrPortFrom(host, s.clientPort).String(), &schema, "get_schema", s.name) != nil {
+	address := netip.AddrPortFrom(host, s.clientPort).String()
+	if d, err := s.tls.newDialer(); err != nil || call(ctx, d, "tcp", address, &schema, "get_schema", s.name) != nil {
 		return ""
 	}
 	return schema.Version
@@ -92,7 +93,8 @@ func (s server) formatSettings(host netip.Addr, probe time.Duration) ([]byte, er
 		if host.Is6() {
 			address = "[" + address + "]"
 		}
-		remotes[fmt.Sprintf("ptcp:%d:%s", s.clientPort, address)] = object{"inactivity-probe": probe.Milliseconds()}
+		listener := fmt.Sprintf("p%s%d:%s", s.tls.scheme(), s.clientPort, address)
+		remotes[listener] = object{"inactivity-probe": probe.Milliseconds()}
 	}
 	return json.Marshal(object{"remotes": remotes, "databases": object{s.file(): object{"service-model": "clustered"}}})
 }
@@ -109,8 +111,10 @@ func (s server) start(ctx context.Context, host netip.Addr, probe time.Duration)
 		files.Cur = min(files.Max, 65535)
 		_ = syscall.Setrlimit(syscall.RLIMIT_NOFILE, &files) // the old limit serves a small cloud
 	}
-	return runTool(ctx, nil, "ovsdb-server", "--detach", "-vconsole:warn", "-vsyslog:off", "-vfile:info", "--log-file="+s.logFile(),
-		"--pidfile="+s.runFile(".pid"), "--unixctl="+s.runFile(".ctl"), "--config-file="+s.runFile(".json"))
+	flags := append(s.tls.listServerFlags(), "--detach", "-vconsole:warn", "-vsyslog:off", "-vfile:info",
+		"--log-file="+s.logFile(), "--pidfile="+s.runFile(".pid"), "--unixctl="+s.runFile(".ctl"),
+		"--config-file="+s.runFile(".json"))
+	return runTool(ctx, nil, "ovsdb-server", flags...)
 }
 
 // reconfigure applies changed settings. A server that was started otherwise keeps its own.
@@ -159,7 +163,7 @@ func (s server) stop(ctx context.Context) error {
 
 // control runs a command of ovs-appctl.
 func (s server) control(ctx context.Context, command string, args ...string) (text string, err error) {
-	err = call(ctx, "unix", s.runFile(".ctl"), &text, command, args...)
+	err = call(ctx, new(net.Dialer), "unix", s.runFile(".ctl"), &text, command, args...)
 	return text, err
 }
 
@@ -169,8 +173,8 @@ type refusal string
 func (r refusal) Error() string { return string(r) }
 
 // call makes one JSON-RPC request.
-func call(ctx context.Context, network, address string, result any, method string, params ...string) error {
-	conn, err := new(net.Dialer).DialContext(ctx, network, address)
+func call(ctx context.Context, d dialer, network, address string, result any, method string, params ...string) error {
+	conn, err := d.DialContext(ctx, network, address)
 	if err != nil {
 		return err
 	}

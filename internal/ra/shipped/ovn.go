@@ -13,7 +13,7 @@ func ovnAgents() []definition {
 		title: "Clustered OVN database",
 		about: "Runs one Raft member of OVN's northbound or southbound database, as an anonymous clone with a recurring monitor. The members create the " +
 			"cluster when none of them has one, admit reinstalled nodes, remove dropped ones, and convert the schema after an upgrade. " +
-			"Without a majority, the resource is reported as degraded. Connections are not encrypted. Requires Open vSwitch 3.3 or later.",
+			"Without a majority, the resource is reported as degraded. Requires Open vSwitch 3.3 or later.",
 		actions:    timing{start: 600, stop: 300, monitor: 60, interval: 20}.listActions(action{name: "reload-agent", timeout: 20}),
 		required:   []string{"database", "members"},
 		reloadable: []string{"members", "election_timer", "inactivity_probe"},
@@ -22,6 +22,9 @@ func ovnAgents() []definition {
 			{"members", "string", "", "Nodes that run the database, with the addresses on which they listen. Example: node1=10.0.0.11 node2=10.0.0.12 node3=10.0.0.13."},
 			{"election_timer", "integer", "4000", "Milliseconds without a heartbeat after which the members elect a new leader. A stall of up to two thirds of this time causes no election."},
 			{"inactivity_probe", "integer", "60000", "Milliseconds after which the server probes an idle client. It disconnects the client after twice this time; 0 disables the probe."},
+			{"certificate", "string", "", "PEM file with a key and a certificate for the member's address, as a " +
+				"server and a client. It turns on TLS for clients and Raft. A change restarts all members."},
+			{"ca_file", "string", "", "PEM file of the CA. Any holder of its certificates can act as a member."},
 		}}}}
 }
 
