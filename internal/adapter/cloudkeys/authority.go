@@ -1,19 +1,15 @@
 package cloudkeys
 
 import (
-	"crypto/ecdsa"
-	"crypto/elliptic"
 	"crypto/rand"
 	"crypto/x509"
-	"crypto/x509/pkix"
-	"encoding/pem"
 	"fmt"
-	"math/big"
 	"net"
 	"strconv"
 	"time"
 
 	"mainstay/blueprint"
+	"mainstay/internal/pure/pki"
 )
 
 // The validity of a generated certificate, and how long before its end it is renewed.
@@ -24,50 +20,19 @@ const (
 
 // authority is the cloud's own CA. It is derived from the seed, so that every controller can
 // issue its own certificates, and no private key needs to be copied.
-type authority struct {
-	key  *ecdsa.PrivateKey
-	cert *x509.Certificate
-}
+type authority struct{ *pki.Identity }
 
 func deriveAuthority(seed []byte) (*authority, error) {
 	secrets := blueprint.Secrets{Seed: seed}
-	scalar := secrets.Key("tls.authority")
-	scalar[0] &= 0x7f // below the order of the curve
-	key, err := ecdsa.ParseRawPrivateKey(elliptic.P256(), scalar)
-	if err != nil {
-		return nil, fmt.Errorf("derive the CA key: %w", err)
-	}
-	template := &x509.Certificate{
-		SerialNumber: big.NewInt(1),
-		Subject:      pkix.Name{CommonName: fmt.Sprintf("Mainstay OpenStack CA %x", secrets.Key("tls.name")[:4])},
-		NotBefore:    time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC),
-		NotAfter:     time.Date(2099, 1, 1, 0, 0, 0, 0, time.UTC),
-		IsCA:         true, BasicConstraintsValid: true, MaxPathLenZero: true, KeyUsage: x509.KeyUsageCertSign,
-	}
-	der, err := x509.CreateCertificate(nil, template, template, key.Public(), key) // nil: a deterministic signature
-	if err != nil {
-		return nil, fmt.Errorf("create the CA certificate: %w", err)
-	}
-	cert, err := x509.ParseCertificate(der)
-	return &authority{key, cert}, err
+	name := fmt.Sprintf("Mainstay OpenStack CA %x", secrets.Key("tls.name")[:4])
+	ca, err := pki.Issue(pki.DescribeAuthority(name), secrets.Key("tls.authority"), nil)
+	return &authority{ca}, err
 }
 
-func encodePEM(kind string, der []byte) string {
-	return string(pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}))
-}
-
-// issue returns a new certificate and its key.
-func (a *authority) issue(names []string, generation int, now time.Time) (string, error) {
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		return "", fmt.Errorf("generate a key: %w", err)
-	}
-	template := &x509.Certificate{
-		Subject:   pkix.Name{Organization: []string{"OpenStack"}, SerialNumber: strconv.Itoa(generation)},
-		NotBefore: now.Add(-24 * time.Hour), // for clients whose clocks are behind
-		NotAfter:  now.Add(validity),
-		KeyUsage:  x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
-	}
+// describeServer returns the template of a certificate for host names and addresses.
+func describeServer(names []string) x509.Certificate {
+	template := x509.Certificate{KeyUsage: x509.KeyUsageDigitalSignature,
+		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}}
 	for _, name := range names {
 		if ip := net.ParseIP(name); ip != nil {
 			template.IPAddresses = append(template.IPAddresses, ip)
@@ -75,18 +40,45 @@ func (a *authority) issue(names []string, generation int, now time.Time) (string
 			template.DNSNames = append(template.DNSNames, name)
 		}
 	}
-	der, err := x509.CreateCertificate(rand.Reader, template, a.cert, key.Public(), a.key)
+	return template
+}
+
+// describeMember returns the template for a server that is also a client of its peers. Galera's
+// state transfer identifies the joining server by its common name.
+func describeMember(addresses []string) x509.Certificate {
+	template := describeServer(addresses)
+	template.Subject.CommonName = addresses[0]
+	template.ExtKeyUsage = append(template.ExtKeyUsage, x509.ExtKeyUsageClientAuth)
+	return template
+}
+
+// issue returns a new certificate and its key.
+func (a *authority) issue(template x509.Certificate, generation int, now time.Time) (string, error) {
+	template.Subject.Organization, template.Subject.SerialNumber = []string{"OpenStack"}, strconv.Itoa(generation)
+	template.NotBefore = now.Add(-24 * time.Hour) // for clients whose clocks are behind
+	template.NotAfter = now.Add(validity)
+	secret := make([]byte, 32)
+	rand.Read(secret)
+	issued, err := pki.Issue(template, secret, a.Identity)
 	if err != nil {
-		return "", fmt.Errorf("create a certificate for %s: %w", names[0], err)
+		return "", err
 	}
-	private, err := x509.MarshalPKCS8PrivateKey(key)
-	return encodePEM("CERTIFICATE", der) + encodePEM("PRIVATE KEY", private), err
+	return issued.CertificatePEM + issued.KeyPEM, nil
+}
+
+// listCertifiedNames returns the names in a certificate of this CA, even in an expired one.
+func (a *authority) listCertifiedNames(text string) []string {
+	leaf, err := parseLeaf(text)
+	if err != nil || leaf.CheckSignatureFrom(a.Certificate) != nil {
+		return nil
+	}
+	return listNames(leaf)
 }
 
 // isCurrent reports whether text is a certificate of this CA that needs no renewal.
 func (a *authority) isCurrent(text string, names []string, generation int, now time.Time) bool {
 	leaf, err := parseLeaf(text)
-	if err != nil || leaf.CheckSignatureFrom(a.cert) != nil {
+	if err != nil || leaf.CheckSignatureFrom(a.Certificate) != nil {
 		return false
 	}
 	for _, name := range names {

@@ -18,6 +18,7 @@ import (
 
 	"mainstay/blueprint"
 	"mainstay/internal/host/hostfs"
+	"mainstay/internal/pure/pki"
 )
 
 // warnBefore is how long before its end the operator's certificate is reported.
@@ -37,7 +38,7 @@ func ParseCertificate(text []byte, host string, now time.Time) (string, error) {
 	var chain []string
 	key := ""
 	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
-		encoded := encodePEM(block.Type, block.Bytes)
+		encoded := pki.EncodePEM(block.Type, block.Bytes)
 		switch {
 		case block.Type == "CERTIFICATE" && !slices.Contains(chain, encoded):
 			chain = append(chain, encoded)
@@ -140,18 +141,26 @@ func (n Node) Certificates(seed []byte, s Settings) (map[string]string, error) {
 			out[file] = s.Certificate
 			continue
 		}
-		out[blueprint.AuthorityFile] = encodePEM("CERTIFICATE", ca.cert.Raw)
+		out[blueprint.AuthorityFile] = ca.CertificatePEM
 		have, err := os.ReadFile(n.path(file))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return nil, err
 		}
 		if out[file] = string(have); !ca.isCurrent(out[file], names, s.Generation, n.Now) {
-			if out[file], err = ca.issue(names, s.Generation, n.Now); err != nil {
+			if out[file], err = ca.issue(describeServer(names), s.Generation, n.Now); err != nil {
 				return nil, err
 			}
 		}
 	}
 	return out, nil
+}
+
+func (n Node) requireSeed() ([]byte, error) {
+	seed, err := n.Seed()
+	if err == nil && seed == nil {
+		err = errors.New("the cloud's seed is missing on this node; run \"cibsecret sync\" on another controller")
+	}
+	return seed, err
 }
 
 // syncCertificates replaces the outdated certificates of this node. It creates no file; apply does.
@@ -160,12 +169,9 @@ func (n Node) syncCertificates(ctx context.Context) error {
 	if err != nil || len(settings.Names) == 0 {
 		return err
 	}
-	seed, err := n.Seed()
+	seed, err := n.requireSeed()
 	if err != nil {
 		return err
-	}
-	if seed == nil {
-		return errors.New("the cloud's seed is missing on this node; run \"cibsecret sync\" on another controller")
 	}
 	want, err := n.Certificates(seed, settings)
 	if err != nil {

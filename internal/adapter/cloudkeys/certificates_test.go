@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mainstay/blueprint"
+	"mainstay/internal/pure/pki"
 )
 
 func TestGeneratedCertificateIsRenewed(t *testing.T) {
@@ -50,10 +51,10 @@ func TestGeneratedCertificateIsRenewed(t *testing.T) {
 func issueParts(t *testing.T, at time.Time) (certificate, key, chain string) {
 	ca, err := deriveAuthority([]byte("operator"))
 	must(t, err)
-	text, err := ca.issue([]string{"*.example.org"}, 0, at)
+	text, err := ca.issue(describeServer([]string{"*.example.org"}), 0, at)
 	must(t, err)
 	i := strings.Index(text, "-----BEGIN PRIVATE")
-	return text[:i], text[i:], encodePEM("CERTIFICATE", ca.cert.Raw)
+	return text[:i], text[i:], ca.CertificatePEM
 }
 
 func issueRSA(t *testing.T, bits int, usage []x509.ExtKeyUsage) string {
@@ -62,7 +63,7 @@ func issueRSA(t *testing.T, bits int, usage []x509.ExtKeyUsage) string {
 	template := &x509.Certificate{DNSNames: []string{"cloud.example.org"}, NotBefore: start, NotAfter: start.Add(validity), ExtKeyUsage: usage}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
 	must(t, err)
-	return encodePEM("CERTIFICATE", der) + encodePEM("RSA PRIVATE KEY", x509.MarshalPKCS1PrivateKey(key))
+	return pki.EncodePEM("CERTIFICATE", der) + pki.EncodePEM("RSA PRIVATE KEY", x509.MarshalPKCS1PrivateKey(key))
 }
 
 func TestParseCertificate(t *testing.T) {
@@ -76,7 +77,7 @@ func TestParseCertificate(t *testing.T) {
 	stranger, err := deriveAuthority(seed)
 	must(t, err)
 	for want, text := range map[string]string{
-		"no valid certificate of the issuer": certificate + key + encodePEM("CERTIFICATE", stranger.cert.Raw), "has 1024 bits": issueRSA(t, 1024, nil),
+		"no valid certificate of the issuer": certificate + key + stranger.CertificatePEM, "has 1024 bits": issueRSA(t, 1024, nil),
 		"incompatible key usage": issueRSA(t, 2048, []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}),
 		"no certificate":         key, "no private key": certificate, "belongs to none": certificate + oldKey, "valid only from": old + oldKey,
 		"is encrypted": certificate + strings.ReplaceAll(key, "PRIVATE", "ENCRYPTED PRIVATE"),

@@ -113,7 +113,7 @@ func (n Node) SetSettings(ctx context.Context, s Settings) error {
 // Sync brings this node's keys and certificates up to date. A problem with the keys does not delay
 // the certificates.
 func (n Node) Sync(ctx context.Context) error {
-	return errors.Join(n.SyncKeys(ctx), n.syncCertificates(ctx))
+	return errors.Join(n.SyncKeys(ctx), n.syncCertificates(ctx), n.renewMembers(ctx))
 }
 
 // Maintain is Sync, and also reports a certificate that is about to expire. With mayRotate, it
@@ -123,5 +123,5 @@ func (n Node) Maintain(ctx context.Context, mayRotate bool) error {
 	if err == nil && mayRotate {
 		err = n.rotateIfDue(ctx)
 	}
-	return errors.Join(err, n.syncCertificates(ctx), n.checkExpiry())
+	return errors.Join(err, n.syncCertificates(ctx), n.renewMembers(ctx), n.checkExpiry())
 }

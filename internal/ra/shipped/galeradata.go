@@ -104,7 +104,7 @@ func (d *database) recoverPosition(ctx context.Context) (galera.Position, error)
 func (d *database) removeLeftovers(data galera.DataDir) error {
 	// With gvwstate.dat, joiners could restore their old primary component beside the elected
 	// one. The SST script refuses to run if a process has reused one of its old pids.
-	names := []string{"gvwstate.dat", "wsrep_sst.pid", "rsync_sst.pid"}
+	names := []string{"gvwstate.dat", "wsrep_sst.pid", "rsync_sst.pid", "stunnel.pid"}
 	if !data.Consistent() {
 		// The cache may hold write sets whose numbers the cluster has reused. Galera would take
 		// them for the donor's, fail the IST that follows the SST, and stay disconnected.
