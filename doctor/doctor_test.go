@@ -275,7 +275,8 @@ func TestFindings(t *testing.T) {
 			nil, "unfenceable:n3", "unknown"},
 		{"a promoted instance restarts", power + web + "primitive db ocf:x:y op monitor interval=10s op monitor interval=9s role=Promoted\n" +
 			"clone dbs db meta promotable=true notify=true\nlocation lead dbs role=Promoted 100: n1\nlocation next dbs role=Promoted 10: n2\norder o Mandatory: web dbs", nil, "", "ok"},
-		{"one monitor for two roles", power + "primitive db ocf:x:y op monitor interval=10s\nclone dbs db meta promotable=true", nil, "monitor-missing:db:Promoted", "ok"},
+		{"one monitor for two roles", power + "primitive db ocf:x:y op monitor interval=10s\nclone dbs db meta promotable=true", nil,
+			"resource-starting:dbs monitor-missing:db:Promoted", "ok"},
 		{"no monitor", power + web + "primitive a ocf:x:y\nprimitive off ocf:x:y meta target-role=Stopped\n" +
 			"primitive b ocf:x:y op monitor interval=10s enabled=false", nil, "monitor-missing:a monitor-missing:b", "ok"},
 		{"restart loop", power + web, func(c *cluster) { c.countCrashes("1699999990") }, "restart-loop:web:n2", "ok"},
