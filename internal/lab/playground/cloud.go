@@ -152,7 +152,7 @@ func (o Options) cloudOptions() (Options, error) {
 }
 
 // cloudTimeout bounds the first start: on a small machine, services in Python start slowly.
-const cloudTimeout = time.Hour
+const cloudTimeout = 3 * time.Hour
 
 // cloudFencing is what the cluster has before the cloud is applied. Built-in agents are the
 // default of clusters that "mainstay init" makes.
@@ -193,7 +193,7 @@ func (r *Room) raiseCloud(ctx context.Context) error {
 	r.step("applied", "generated each node's service settings from %s", cloudDescription)
 	first := nodeName(1)
 	if err := r.execTo(ctx, first, nil, &steps{room: r, what: "setup"}, "mainstay", "openstack", "setup", cloudDescription); err != nil {
-		return err
+		return fmt.Errorf("%w: %w", errSetup, err)
 	}
 	if err := r.readCloudAuthority(ctx); err != nil {
 		return err
@@ -202,7 +202,7 @@ func (r *Room) raiseCloud(ctx context.Context) error {
 		return err
 	}
 	if err := r.WaitFor(ctx, cloudTimeout, "the services to start on all nodes", r.CloudWhole); err != nil {
-		return err
+		return fmt.Errorf("%w: %w", errSetup, err)
 	}
 	r.step("running", "%s", r.summary(ctx))
 	r.step("cloud", "to request a token, run: mainstay playground exec node1 -- sh -c '. /etc/mainstay/openrc; openstack token issue'")

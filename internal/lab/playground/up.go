@@ -37,8 +37,13 @@ func Up(ctx context.Context, o Options, detach bool) error {
 	if err != nil {
 		return err
 	}
-	if err := r.Bring(ctx); err != nil {
-		return errors.Join(err, r.Close())
+	failed := r.Bring(ctx)
+	if failed != nil && !r.keepAfter(ctx, failed) {
+		return errors.Join(failed, r.Close())
+	}
+	if failed != nil { // the live view would erase the error
+		r.awaitEnd(ctx)
+		return errors.Join(errSetup, r.Close())
 	}
 	r.consoles(ctx)
 	r.step("up", "press Ctrl-C to stop; in another terminal, try: mainstay playground exec node1 -- mainstay status")
@@ -49,6 +54,9 @@ func Up(ctx context.Context, o Options, detach bool) error {
 
 // readyLine is how the machine room in the background says that all is up.
 const readyLine = "READY"
+
+// keptLine replaces readyLine if the playground stays up after a failure.
+const keptLine = "KEPT"
 
 // detach starts the machine room in the background and returns when all is up.
 func (o Options) detach() error {
@@ -75,6 +83,9 @@ func (o Options) detach() error {
 		if lines.Text() == readyLine {
 			return c.Process.Release()
 		}
+		if lines.Text() == keptLine {
+			return errors.Join(fmt.Errorf("%w; the playground is still running", errSetup), c.Process.Release())
+		}
 		fmt.Fprintln(o.Out, lines.Text())
 	}
 	return fmt.Errorf("the playground failed to start: %w", c.Wait())
@@ -97,28 +108,33 @@ func runRoom(args []string) error {
 	if err != nil {
 		return err
 	}
-	if err := r.Bring(ctx); err != nil {
-		return errors.Join(err, r.Close())
+	failed := r.Bring(ctx)
+	if failed != nil && !r.keepAfter(ctx, failed) {
+		return errors.Join(failed, r.Close())
 	}
 	r.consoles(ctx)
-	if err := r.background(); err != nil {
+	if err := r.background(pick(failed == nil, readyLine, keptLine)); err != nil {
 		return errors.Join(err, r.Close())
 	}
+	r.awaitEnd(ctx)
+	return r.Close()
+}
+
+func (r *Room) awaitEnd(ctx context.Context) {
 	select {
 	case <-ctx.Done():
 	case <-r.Over():
 	}
-	return r.Close()
 }
 
-// background says that all is up and turns the process's output to the log.
-func (r *Room) background() error {
+// background prints the last line and turns the process's output to the log.
+func (r *Room) background(line string) error {
 	log, err := os.OpenFile(r.base.path("room.log"), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644)
 	if err != nil {
 		return err
 	}
 	defer log.Close()
-	if _, err := io.WriteString(os.Stdout, readyLine+"\n"); err != nil {
+	if _, err := io.WriteString(os.Stdout, line+"\n"); err != nil {
 		return err
 	}
 	for _, fd := range []int{1, 2} {
