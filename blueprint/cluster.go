@@ -19,7 +19,7 @@ func (w *writer) line(format string, args ...any) { fmt.Fprintf(w, format+"\n", 
 // Operations of the services: Python's take their time when a whole machine boots.
 const (
 	quick = "op start timeout=100s op stop timeout=100s op monitor interval=10s timeout=30s"
-	slow  = "op start timeout=300s op stop timeout=120s op monitor interval=30s timeout=60s"
+	slow  = pacedStart + " op stop timeout=120s op monitor interval=30s timeout=60s"
 	data  = "op start timeout=600s op stop timeout=300s op monitor interval=20s timeout=60s"
 )
 

@@ -169,7 +169,7 @@ func (w *writer) writeComputeServices(h computeHosts) {
 		return
 	}
 	// Neither a failed stop nor a broker outage justifies disturbing a host that runs instances.
-	const operations = "op start timeout=300s op stop timeout=120s on-fail=block op monitor interval=30s timeout=60s"
+	const operations = pacedStart + " op stop timeout=120s on-fail=block op monitor interval=30s timeout=60s"
 	clone := func(id, agent string) string {
 		w.line("primitive %s %s %s", id, agent, operations)
 		w.line("clone %s-clone %[1]s meta interleave=true failure-timeout=60s%s", id, w.role)
@@ -207,6 +207,7 @@ func (w *writer) writeComputeServices(h computeHosts) {
 		"evacuate_delay=%d evacuation_delay=0%s op monitor interval=5s timeout=120s meta failure-timeout=60s%s",
 		Evacuator, w.c.IdentityURL(), w.c.Region, delay, shared, w.role)
 	w.line("location evacuation-on-controllers %s resource-discovery=never rule -inf: %s", Evacuator, formatOtherThan(listNames(w.c.Nodes)))
+	w.orderComputesAfterAPIs()
 }
 
 // proxiesBroker reports whether a node needs a local HAProxy to reach the message broker.

@@ -76,7 +76,7 @@ func (m *merger) adopt(e *cib.Elem) *cib.Elem {
 		}
 		switch k.Name() {
 		case "primitive":
-			kids[i] = withMonitors(withParameters(kids[i], want), want)
+			kids[i] = withPacedStart(withMonitors(withParameters(kids[i], want), want), want)
 		case "group":
 			for member := range want.Named("primitive") {
 				if !m.have[member.ID()] {

@@ -154,10 +154,17 @@ func (d *daemon) startAfter(ctx context.Context, await func(context.Context) err
 		if err := await(ctx); err != nil {
 			return err
 		}
-		if err := k.start(ctx); err != nil {
-			return err
-		}
+		return d.pace(ctx, k, func(ctx context.Context) error {
+			if err := k.start(ctx); err != nil {
+				return err
+			}
+			return d.completeStart(ctx, k)
+		})
 	}
+	return d.pace(ctx, k, func(ctx context.Context) error { return d.completeStart(ctx, k) })
+}
+
+func (d *daemon) completeStart(ctx context.Context, k keeper) error {
 	_ = os.Remove(d.degradedMarker()) // it seldom exists
 	return d.awaitStart(ctx, d.healthCheck(k))
 }

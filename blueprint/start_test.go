@@ -1,0 +1,27 @@
+package blueprint
+
+import (
+	"strings"
+	"testing"
+
+	"mainstay/cib"
+	"mainstay/shell/crm"
+)
+
+func TestMergePacesOldStarts(t *testing.T) {
+	load := func(start string) *cib.Elem {
+		root, _, problems := crm.Load("primitive keystone ocf:openstack:keystone "+start, cib.Empty(), crm.Update)
+		if cib.HasErrors(problems) {
+			t.Fatal(problems)
+		}
+		return root
+	}
+	own := strings.Replace(pacedStart, "1800s", "300s", 1)
+	for have, want := range map[string]string{
+		"op start timeout=300s": pacedStart, "op start timeout=400s": "op start timeout=400s", own: own, "": "",
+	} {
+		if got, _ := Merge(load(have), load(pacedStart)); crm.Format(got) != crm.Format(load(want)) {
+			t.Errorf("%q became %s", have, crm.Format(got))
+		}
+	}
+}
