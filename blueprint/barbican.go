@@ -18,7 +18,8 @@ func barbicanService() service {
 	return service{name: "barbican", optional: true, databases: []string{"barbican"}, kind: "key-manager", secrets: []string{barbicanKey},
 		daemons: []Daemon{api}, files: barbican,
 		steps: func(*site) []Step {
-			return []Step{stepAs("barbican", "migrate the barbican database", "barbican-manage", "db", "upgrade")}
+			return []Step{stepAs("barbican", "migrate the barbican database", "barbican-manage", "db", "upgrade").
+				migrating("barbican")}
 		},
 		clients: func(s *site) []setting {
 			return in("barbican", "auth_endpoint", s.inner(keystonePort)+"/v3", "barbican_endpoint_type", "internal", "barbican_region_name", s.Region)

@@ -16,7 +16,8 @@ func cinderService() service {
 	return service{name: "cinder", needs: []string{"glance"}, databases: []string{"cinder"}, kind: "volumev3", path: "/v3/%(project_id)s",
 		daemons: []Daemon{api, scheduler, volume}, files: cinder,
 		steps: func(*site) []Step {
-			return []Step{stepAs("cinder", "migrate the cinder database", "cinder-manage", "db", "sync")}
+			return []Step{stepAs("cinder", "migrate the cinder database", "cinder-manage", "db", "sync").
+				migrating("cinder")}
 		}}
 }
 

@@ -25,7 +25,7 @@ func glanceService() service {
 		frontend{name: "glance", quick: true, bulk: true})
 	return service{name: "glance", databases: []string{"glance"}, kind: "image", daemons: []Daemon{api}, files: glance,
 		steps: func(*site) []Step {
-			return []Step{stepAs("glance", "migrate the glance database", "glance-manage", "db_sync")}
+			return []Step{stepAs("glance", "migrate the glance database", "glance-manage", "db_sync").migrating("glance")}
 		}}
 }
 

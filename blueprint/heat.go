@@ -10,7 +10,7 @@ func heatService() service {
 	return service{name: "heat", databases: []string{"heat"}, kind: "orchestration", path: "/v1/%(project_id)s", secrets: []string{"heat.encryption", "heat_domain_admin"},
 		daemons: []Daemon{api, p.worker("heat-engine", "Heat's engine")}, files: heat,
 		steps: func(*site) []Step {
-			return []Step{stepAs("heat", "migrate the heat database", "heat-manage", "db_sync")}
+			return []Step{stepAs("heat", "migrate the heat database", "heat-manage", "db_sync").migrating("heat")}
 		}}
 }
 

@@ -15,7 +15,8 @@ func horizonService() service {
 		packages: []string{"openstack-dashboard-apache", "python3-mysqldb"}}
 	return service{name: "horizon", databases: []string{"horizon"}, secrets: []string{"horizon"}, daemons: []Daemon{apache}, files: horizon,
 		steps: func(*site) []Step {
-			return []Step{stepAs("www-data", "migrate the horizon database", horizonManage, "migrate", "--noinput", "sessions")}
+			return []Step{stepAs("www-data", "migrate the horizon database", horizonManage, "migrate", "--noinput", "sessions").
+				migrating("horizon")}
 		}}
 }
 

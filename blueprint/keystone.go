@@ -55,7 +55,8 @@ func limitCacheTimes() []setting {
 func keystoneSteps(s *site) []Step {
 	admin := stepAs("keystone", "create the admin user", "keystone-manage", "bootstrap", "--bootstrap-region-id", s.Region)
 	admin.Env = []string{"OS_BOOTSTRAP_PASSWORD=" + s.secrets.Of("admin")}
-	return []Step{stepAs("keystone", "migrate the keystone database", "keystone-manage", "db_sync"), admin}
+	return []Step{stepAs("keystone", "migrate the keystone database", "keystone-manage", "db_sync").
+		migrating("keystone"), admin}
 }
 
 // FirstStagedKey returns key 0 of a new repository, such as "fernet-keys".

@@ -53,7 +53,9 @@ func neutronService() service {
 }
 
 func neutronSteps(*site) []Step {
-	return []Step{stepAs("neutron", "migrate the neutron database", "neutron-db-manage", "--config-file", neutronConf, "--config-file", ml2Conf, "upgrade", "heads")}
+	return []Step{stepAs("neutron", "migrate the neutron database", "neutron-db-manage",
+		"--config-file", neutronConf, "--config-file", ml2Conf, "upgrade", "heads").
+		migrating("neutron")}
 }
 
 func neutron(s *site) []File {

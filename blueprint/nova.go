@@ -17,7 +17,8 @@ func placementService() service {
 		frontend{name: "placement", unit: "placement-api", quick: true})
 	return service{name: "placement", databases: []string{"placement"}, kind: "placement", daemons: []Daemon{api}, files: placement,
 		steps: func(*site) []Step {
-			return []Step{stepAs("placement", "migrate the placement database", "placement-manage", "db", "sync")}
+			return []Step{stepAs("placement", "migrate the placement database", "placement-manage", "db", "sync").
+				migrating("placement")}
 		}}
 }
 
@@ -82,9 +83,9 @@ func nova(s *site) []File {
 
 func novaSteps(*site) []Step {
 	return []Step{
-		stepAs("nova", "migrate the nova API database", "nova-manage", "api_db", "sync"),
+		stepAs("nova", "migrate the nova API database", "nova-manage", "api_db", "sync").migrating("nova_api"),
 		stepAs("nova", "map nova cell0", "nova-manage", "cell_v2", "map_cell0"),
-		stepAs("nova", "migrate the nova cell databases", "nova-manage", "db", "sync"),
+		stepAs("nova", "migrate the nova cell databases", "nova-manage", "db", "sync").migrating("nova", "nova_cell0"),
 		stepAs("nova", "create nova cell1", "sh", "-c", "nova-manage cell_v2 list_cells | grep -q ' cell1 ' || nova-manage cell_v2 create_cell --name cell1"),
 	}
 }

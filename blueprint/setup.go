@@ -21,6 +21,17 @@ type Step struct {
 	OnComputes bool   // Start lists resources of the compute hosts, some of which may be missing
 	Early      bool   // it needs only the earlier steps of this kind, once the first of them is due
 	Reports    bool   // its standard output is meant for the operator
+
+	Migrates []string // databases whose tables it creates
+	Serves   []string // resources of the service whose databases it fills
+}
+
+// databaseTries lets a step outlast a few changes of Galera's members.
+const databaseTries = 5
+
+func (s Step) migrating(databases ...string) Step {
+	s.Migrates = databases
+	return s
 }
 
 // Setup makes the cloud's databases and tables, its users and its catalogue, and starts
@@ -28,11 +39,12 @@ type Step struct {
 func (c *Cloud) Setup(secrets Secrets) []Step {
 	s := &site{Cloud: c, secrets: secrets}
 	grants := Step{Title: "create the databases and database users", Command: []string{"mariadb"}, Input: s.grants(), Early: true}
+	grants.Tries = databaseTries
 	out := append([]Step{{Title: "the distribution of keys and certificates", Start: []string{KeysResource}}}, c.topology().startData(grants)...)
 	for _, p := range c.chosen() {
 		if p.steps != nil {
 			for _, step := range p.steps(s) {
-				step.Early = true
+				step.Early, step.Tries, step.Serves = true, databaseTries, c.resources(p.agents())
 				out = append(out, step)
 			}
 		}

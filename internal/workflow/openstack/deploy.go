@@ -177,8 +177,15 @@ func (dep *Deployer) Setup(ctx context.Context, file string, o Options) error {
 	if err := dep.reprobe(ctx, s, steps); err != nil {
 		return err
 	}
+	if s.needsSetup() { // the starts of an interrupted setup may still be under way
+		if err := dep.awaitCluster(ctx, s); err != nil {
+			return err
+		}
+	}
+	protectStarted(steps, s.runs)
 	err = runPipelined(steps, func(step blueprint.Step) error { return dep.performStep(ctx, s, step) },
-		func(step blueprint.Step) error { return dep.runStep(ctx, step) }, func(title string) { dep.Infof("%s", title) })
+		func(step blueprint.Step) error { return dep.retryStep(ctx, step) },
+		func(title string) { dep.Infof("%s", title) })
 	if err != nil {
 		return err
 	}

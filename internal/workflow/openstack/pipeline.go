@@ -11,7 +11,7 @@ import (
 // steps in the background, so that databases are migrated while other services start. announce
 // reports an early step when its result is needed.
 //
-// After a failure, a migration in progress completes: half a schema change could not be repeated.
+// After a failure, a migration in progress completes: half a schema change cannot be resumed.
 func runPipelined(steps []blueprint.Step, perform, runEarly func(blueprint.Step) error, announce func(title string)) error {
 	var worker sync.WaitGroup
 	var failed atomic.Bool

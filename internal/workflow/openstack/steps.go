@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"runtime"
 	"slices"
 	"strings"
 	"syscall"
@@ -42,12 +43,7 @@ func (dep *Deployer) performStep(ctx context.Context, s *site, step blueprint.St
 	}
 	if len(step.Start) == 0 {
 		dep.Infof("%s", step.Title)
-		err := dep.runStep(ctx, step)
-		for try := 1; try < step.Tries && err != nil && ctx.Err() == nil; try++ {
-			dep.Infof("%s (retrying)", step.Title)
-			err = dep.runStep(ctx, step)
-		}
-		return err
+		return dep.retryStep(ctx, step)
 	}
 	var waiting []string
 	for _, id := range step.Start {
@@ -106,7 +102,7 @@ func (dep *Deployer) checkStarted(ctx context.Context, s *site, ids []string) er
 }
 
 // cloudWait is how long a group of a cloud's services may take to start.
-const cloudWait = 15 * time.Minute
+const cloudWait = 45 * time.Minute
 
 // runStep runs a command as its user. Its output is told only if it fails.
 func (dep *Deployer) runStep(ctx context.Context, step blueprint.Step) error {
@@ -119,6 +115,7 @@ func (dep *Deployer) runStep(ctx context.Context, step blueprint.Step) error {
 			return failure.Newf(failure.NotInstalled, "%s: %v", step.Title, err).WithRemedy("install its package")
 		}
 		c.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}}
+		c.SysProcAttr.Pdeathsig = syscall.SIGKILL // an orphaned migration would collide with that of the next setup
 		c.Dir, c.Env = "/", append(c.Env, "HOME=/var/lib/"+step.User)
 	}
 	var out, notes bytes.Buffer
@@ -126,6 +123,8 @@ func (dep *Deployer) runStep(ctx context.Context, step blueprint.Step) error {
 	if step.Reports {
 		c.Stdout = &notes
 	}
+	runtime.LockOSThread() // Pdeathsig follows the thread
+	defer runtime.UnlockOSThread()
 	err := c.Run()
 	if step.Reports {
 		dep.Relay(workflow.Diagnostic, "", notes.String())
@@ -133,7 +132,5 @@ func (dep *Deployer) runStep(ctx context.Context, step blueprint.Step) error {
 	if err == nil {
 		return nil
 	}
-	lines := strings.Split(strings.TrimSpace(out.String()), "\n")
-	return failure.Newf(failure.Failed, "%s: %s: %v\n  %s", step.Title, step.Command[0], err, strings.Join(lines[max(0, len(lines)-8):], "\n  ")).
-		WithRemedy("fix the error and run the command again; it resumes with the remaining steps")
+	return dep.describeFailedStep(step, err, out.String())
 }
