@@ -54,6 +54,10 @@ type Cloud struct {
 	reconnects        []string     // compute nodes whose connection already has a reconnect_interval
 	unlisted          []string     // like Retained, but including the services that are being pruned
 
+	customizations []customization
+	providers      map[string]providerNetwork
+	uplinks        []uplink
+
 	file  string         // of the description
 	lines map[string]int // of its keys and sections
 }
@@ -140,8 +144,10 @@ func keys() []key {
 
 // Parse reads a description. The cloud is usable unless conf.Failed(problems).
 func Parse(text []byte, file string) (*Cloud, []conf.Problem) {
-	root, problems := readOutline(string(text), file)
-	r := &reader{file: file, problems: problems, cloud: &Cloud{Region: "RegionOne", Images: defaultImages}}
+	r := &reader{file: file, cloud: &Cloud{Region: "RegionOne", Images: defaultImages}}
+	rest, scoped := r.cutScopedSections(string(text))
+	root, problems := readOutline(rest, file)
+	r.problems = append(r.problems, problems...)
 	known := keys()
 	seen := map[string]int{}
 	r.cloud.file, r.cloud.lines = file, seen
@@ -159,13 +165,14 @@ func Parse(text []byte, file string) (*Cloud, []conf.Problem) {
 	}
 	for _, s := range root.Sections {
 		if !isSection(s.Name) {
-			r.fail(s.Line, s.Name, "valid sections are \"nodes\" and \"computes\"", "unknown section")
+			r.fail(s.Line, s.Name, `valid sections are "nodes" and "computes", and, with braces, `+
+				`"settings FILE", "files" and "provider NAME"`, "unknown section")
 			continue
 		}
 		seen[s.Name] = s.Line
 		r.nodes(s)
 	}
-	r.whole(seen)
+	r.whole(seen, scoped)
 	return r.cloud, r.problems
 }
 
@@ -178,7 +185,7 @@ func names(known []key) string {
 }
 
 // whole judges what the keys say together.
-func (r *reader) whole(seen map[string]int) {
+func (r *reader) whole(seen map[string]int, scoped []scopedSection) {
 	c := r.cloud
 	if !c.Public.IsValid() {
 		c.Public = c.Address
@@ -197,6 +204,7 @@ func (r *reader) whole(seen map[string]int) {
 	r.checkTLS(seen)
 	r.checkSwift(seen)
 	r.checkStorage(seen)
+	r.readScopedSections(scoped)
 	for _, n := range c.Nodes {
 		if key := "address"; n.Address == c.Address.Addr() || n.Address == c.Public.Addr() {
 			if n.Address != c.Address.Addr() {

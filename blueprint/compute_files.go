@@ -10,11 +10,12 @@ import (
 	"strings"
 )
 
-// The formats of bundles. A bundle has the first one unless it needs the second, whose additional
+// The formats of bundles. A bundle has the first one unless it needs a later one, whose additional
 // fields an earlier release would ignore.
 const (
 	BundleVersion        = 1
 	BundleVersionStorage = 2
+	BundleVersionCustom  = 3
 )
 
 // Bundle has the settings of one compute node. A controller renders it, so that the compute node
@@ -27,7 +28,8 @@ type Bundle struct {
 	Units    []string     `json:"units"`    // that the cluster starts
 	Edits    []BundleFile `json:"files"`
 
-	Prerequisites *Prerequisites `json:"prerequisites,omitempty"` // only in BundleVersionStorage
+	Prerequisites *Prerequisites `json:"prerequisites,omitempty"` // since BundleVersionStorage
+	Custom        []Custom       `json:"custom,omitempty"`        // since BundleVersionCustom
 }
 
 // BundleFile describes the generated part of one file.
@@ -40,7 +42,7 @@ type BundleFile struct {
 	Then     []string        `json:"then,omitempty"`
 	Restart  bool            `json:"restart,omitempty"` // a change requires a restart of the services
 
-	// Only in BundleVersionStorage:
+	// Since BundleVersionStorage:
 	Finally   []string `json:"finally,omitempty"`
 	Secret    bool     `json:"secret,omitempty"`
 	Exclusive bool     `json:"exclusive,omitempty"` // the operator's own file must not be replaced
@@ -89,7 +91,7 @@ func (b Bundle) Files() (files []File) {
 	for _, e := range b.Edits {
 		files = append(files, e.toFile())
 	}
-	return files
+	return customize(files, b.Custom)
 }
 
 // hypervisorPackage is the usual one of the packages that provide nova-compute-hypervisor.
@@ -116,6 +118,7 @@ func (c *Cloud) ComputeBundle(n Node, secrets Secrets) Bundle {
 		bundleINI(neutronConf, "root:neutron", 0o640, s.bus(), removeDatabase("database")))
 	b.Edits = append(b.Edits, s.computeNetworkFiles()...)
 	s.addStorage(&b)
+	s.addCustom(&b)
 	text, err := json.Marshal(b)
 	if err != nil {
 		panic(err) // strings and numbers can always be encoded

@@ -78,7 +78,8 @@ func (c *Cloud) Files(n Node, secrets Secrets, m Machine) []File {
 	for _, p := range c.chosen() {
 		out = append(out, c.readBy(p.files(s), p.agents()...)...)
 	}
-	return append(append(out, s.hypervisorFiles()...), credentials(s))
+	out = append(out, Bundle{Edits: s.providerFiles()}.Files()...)
+	return customize(append(append(out, s.hypervisorFiles()...), credentials(s)), s.listCustom())
 }
 
 // readBy notes the resources that read files.

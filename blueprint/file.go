@@ -24,7 +24,8 @@ type File struct {
 	change func(have string) string
 	guard  func(have string) error // may be nil
 
-	between string // separates keys from values; "" unless the file is edited by key
+	between string   // separates keys from values; "" unless the file is edited by key
+	custom  []Custom // the operator's entries, which Ledger.Revise adds to Text
 
 	allReaders bool // Reads is complete, and does not include all agents of the service
 }

@@ -25,8 +25,8 @@ func parseBundle(name string, text []byte) (blueprint.Bundle, error) {
 		return b, failure.Newf(failure.Invalid, "%s does not contain the settings of a compute node", name).
 			WithRemedy("create the file on a controller with \"mainstay openstack export-compute\"")
 	}
-	if b.Version < blueprint.BundleVersion || b.Version > blueprint.BundleVersionStorage {
-		return b, failure.Newf(failure.Invalid, "%s has format %d, but this release reads formats up to %d", name, b.Version, blueprint.BundleVersionStorage).
+	if b.Version < blueprint.BundleVersion || b.Version > blueprint.BundleVersionCustom {
+		return b, failure.Newf(failure.Invalid, "%s has format %d, but this release reads formats up to %d", name, b.Version, blueprint.BundleVersionCustom).
 			WithRemedy("install the controllers' release on this node")
 	}
 	return b, nil
@@ -107,7 +107,7 @@ func (dep *Deployer) ImportComputeImage(ctx context.Context, file, root string) 
 	if _, err := os.Stat(s.path(blueprint.Credentials)); err == nil {
 		return failure.Newf(failure.Unsafe, "%s is the image of a controller; nothing was changed", root).WithRemedy("pass the image of %s to --root", b.Node)
 	}
-	if err := cmp.Or(s.detachUnits(b.Units), s.compare(b.Files()), s.checkInstanceDisks(), s.checkFiles(ctx, Options{Force: true})); err != nil {
+	if err := cmp.Or(s.detachUnits(b.Units), s.compareAll(b.Files()), s.checkInstanceDisks(), s.checkFiles(ctx, Options{Force: true})); err != nil {
 		return err
 	}
 	if err := dep.writeFiles(ctx, s); err != nil {
@@ -163,7 +163,7 @@ func inspectCompute(ctx context.Context, b blueprint.Bundle) (s *site, err error
 		return nil, failure.Newf(failure.NotInstalled, "not installed: %s", strings.Join(s.absent, ", ")).
 			WithRemedy("install the required packages first: apt-get install --no-install-recommends %s", strings.Join(b.Packages, " "))
 	}
-	if err := cmp.Or(s.detachUnits(b.Units), s.compare(b.Files())); err != nil {
+	if err := cmp.Or(s.detachUnits(b.Units), s.compareAll(b.Files())); err != nil {
 		return nil, err
 	}
 	if err := s.checkInstanceDisks(); err != nil {

@@ -29,6 +29,7 @@ type cloudFile struct {
 	path       string
 	have, want string
 	there      bool
+	revision   blueprint.Revision
 }
 
 func (f cloudFile) changes() bool { return f.Obsolete || !f.there || !f.Once && f.have != f.want }
@@ -41,7 +42,7 @@ func (s *site) read() error {
 	if err := s.detachUnits(s.cloud.Units()); err != nil {
 		return err
 	}
-	return s.compare(s.cloud.Files(s.node, s.secrets, s.machine))
+	return s.compareAll(s.cloud.Files(s.node, s.secrets, s.machine))
 }
 
 func (s *site) compare(files []blueprint.File) error {
@@ -95,7 +96,8 @@ func (dep *Deployer) reportFileChanges(s *site) int {
 			continue
 		}
 		said := map[string]bool{}
-		for _, l := range insight.Diff(blueprint.Outline(f.have), blueprint.Outline(f.want)) {
+		have, want := f.revision.Conceal()
+		for _, l := range insight.Diff(blueprint.Outline(have), blueprint.Outline(want)) {
 			if l = s.secrets.Hide(l); !said["-"+strings.TrimPrefix(l, "+")] {
 				dep.Infof("  %s", l)
 			} else {
@@ -155,7 +157,7 @@ func (s *site) checkFiles(ctx context.Context, o Options) error {
 				WithRemedy("set the keys \"tls\" and \"certificate\" in the description, or use --force to turn TLS off")
 		}
 	}
-	if err := cmp.Or(s.checkTrust(o), s.checkImage(o)); err != nil {
+	if err := cmp.Or(s.checkTrust(o), s.checkImage(o), s.checkRevisions(ctx, o)); err != nil {
 		return err
 	}
 	balancer := slices.IndexFunc(s.files, func(f cloudFile) bool { return f.Path == blueprint.Balancer })
@@ -169,9 +171,13 @@ func (s *site) checkFiles(ctx context.Context, o Options) error {
 func (dep *Deployer) writeFiles(ctx context.Context, s *site) error {
 	var changed []string
 	for _, f := range s.files {
-		if f.changes() {
+		if f.changes() || f.Path == blueprint.ProviderScript { // it also repairs the switch
 			changed = append(changed, f.Path)
 		}
+	}
+	dep.warnOfReplaced(s)
+	if err := s.saveLedger(false); err != nil {
+		return err
 	}
 	pending := dep.openPending(s, unactivatedFiles)
 	paths, err := pending.add(changed)
@@ -194,6 +200,9 @@ func (dep *Deployer) writeFiles(ctx context.Context, s *site) error {
 		} else {
 			dep.Infof("wrote %s", f.path)
 		}
+	}
+	if err := s.saveLedger(true); err != nil {
+		return err
 	}
 	if err := dep.activateFiles(ctx, s, slices.DeleteFunc(slices.Clone(s.files), func(f cloudFile) bool { return !slices.Contains(paths, f.Path) })); err != nil {
 		return err

@@ -63,9 +63,10 @@ type site struct {
 	secrets blueprint.Secrets
 	below   string // folder that stands for the machine
 	files   []cloudFile
-	enabled []string  // units that would start beside the cluster
-	absent  []string  // units that no package has brought
-	root    *cib.Elem // nil if there is no cluster to ask
+	ledger  blueprint.Ledger // nil if the node has none
+	enabled []string         // units that would start beside the cluster
+	absent  []string         // units that no package has brought
+	root    *cib.Elem        // nil if there is no cluster to ask
 
 	machine                  blueprint.Machine
 	keys                     cloudkeys.Node
@@ -173,7 +174,7 @@ func (dep *Deployer) loadSite(ctx context.Context, file string, o Options, draw 
 	if err := dep.resolveStorage(s, file); err != nil {
 		return nil, err
 	}
-	return s, s.read()
+	return s, dep.readFiles(s)
 }
 
 // loadDeployment finds out whether the cloud is already deployed, and with which services.

@@ -185,7 +185,7 @@ func checkPrerequisites(ctx context.Context, p blueprint.Prerequisites) error {
 // cannot reach does so when it imports them.
 func (dep *Deployer) checkComputes(ctx context.Context, s *site) error {
 	for _, n := range s.listOutdated() {
-		if s.cloud.ComputeBundle(n, s.secrets).Prerequisites == nil {
+		if s.cloud.ComputeBundle(n, s.secrets).Version == blueprint.BundleVersion {
 			continue
 		}
 		if _, err := dep.runImport(ctx, s, n, "--check"); err != nil && !ssh.Unreachable(err) {
