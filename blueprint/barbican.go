@@ -15,8 +15,9 @@ const (
 func barbicanService() service {
 	api := program{"barbican", barbicanConf}.api("barbican-api", "Barbican, the key manager", barbicanPort, "/healthcheck", "/v1/secrets?limit=1",
 		frontend{name: "barbican", unit: "barbican-api", quick: true})
-	return service{name: "barbican", optional: true, databases: []string{"barbican"}, kind: "key-manager", secrets: []string{barbicanKey},
-		daemons: []Daemon{api}, files: barbican,
+	return service{name: "barbican", optional: true, databases: []string{"barbican"}, kind: "key-manager",
+		credentials: usualCredentials("barbican", barbicanConf, Credential{Name: barbicanKey, store: inStoredData}),
+		daemons:     []Daemon{api}, files: barbican,
 		steps: func(*site) []Step {
 			return []Step{stepAs("barbican", "migrate the barbican database", "barbican-manage", "db", "upgrade").
 				migrating("barbican")}

@@ -32,10 +32,12 @@ type service struct {
 	needs     []string
 	optional  bool // a cloud has it only if its description lists it
 	databases []string
-	kind      string   // its type in Keystone's catalog; "" if it has no endpoint
-	path      string   // of the endpoint
-	secrets   []string // what the passwords file may set, besides NAME and NAME.database
+	kind      string // its type in Keystone's catalog; "" if it has no endpoint
+	path      string // of the endpoint
 	daemons   []Daemon
+
+	credentials []Credential
+	listeners   []Listener // besides the ports of its daemons
 
 	files         func(s *site) []File
 	steps         func(s *site) []Step    // fill its databases, and need nothing else; may be nil

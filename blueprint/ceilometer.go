@@ -16,7 +16,8 @@ func ceilometerService() service {
 	central := p.daemon(centralAgent, "Ceilometer's central agent") // it connects to the broker only when it has samples
 	central.singleton = true                                        // each instance would poll everything
 	return service{name: "ceilometer", optional: true, files: ceilometer,
-		daemons: []Daemon{p.worker("ceilometer-agent-notification", "Ceilometer's notification agent"), central}}
+		credentials: []Credential{userCredential("ceilometer", ceilometerConf, "service_credentials")},
+		daemons:     []Daemon{p.worker("ceilometer-agent-notification", "Ceilometer's notification agent"), central}}
 }
 
 // notifications are on only while Ceilometer consumes them: their queues would grow forever. A

@@ -14,7 +14,8 @@ func cinderService() service {
 	scheduler.Aliases = []string{"cinder-schedule"}
 	volume.singleton = true // two with one host name would both act on a volume
 	return service{name: "cinder", needs: []string{"glance"}, databases: []string{"cinder"}, kind: "volumev3", path: "/v3/%(project_id)s",
-		daemons: []Daemon{api, scheduler, volume}, files: cinder,
+		credentials: usualCredentials("cinder", cinderConf),
+		daemons:     []Daemon{api, scheduler, volume}, files: cinder,
 		steps: func(*site) []Step {
 			return []Step{stepAs("cinder", "migrate the cinder database", "cinder-manage", "db", "sync").
 				migrating("cinder")}

@@ -46,6 +46,8 @@ type Cloud struct {
 
 	Release Release // of the installed packages; the caller sets it
 
+	PasswordChange PasswordChange // zero unless one is unfinished; the caller sets it
+
 	Computes       []Node // machines that only run instances
 	Hyperconverged bool   // the controllers also run instances
 

@@ -117,6 +117,7 @@ func (c *Cloud) ComputeBundle(n Node, secrets Secrets) Bundle {
 		s.hypervisorFile(),
 		bundleINI(neutronConf, "root:neutron", 0o640, s.bus(), removeDatabase("database")))
 	b.Edits = append(b.Edits, s.computeNetworkFiles()...)
+	b.Edits = append(b.Edits, s.listenerFile(b.Units))
 	s.addStorage(&b)
 	s.addCustom(&b)
 	text, err := json.Marshal(b)

@@ -41,12 +41,12 @@ func (c *Cloud) BrokerNodes() []string {
 // be in /etc/hosts.
 func brokerFiles(s *site) []File {
 	at := s.listens()
-	settings := in("", "listeners.tcp.1", at+":5672", "load_definitions", "/etc/rabbitmq/openstack.json",
+	settings := in("", "listeners.tcp.1", at+":5672", "load_definitions", brokerDefinitions,
 		"distribution.listener.interface", at)
 	out := []File{
 		lines("/etc/rabbitmq/rabbitmq-env.conf", "root:root", 0o644, "=", in("", "USE_LONGNAME", "true", "NODENAME", "rabbit@"+at)),
 		lines("/etc/rabbitmq/rabbitmq.conf", "root:rabbitmq", 0o640, " = ", settings, s.topology().brokerSettings(), s.permitClassicQueues(), s.hastenFailureDetection()),
-		whole("/etc/rabbitmq/openstack.json", "root:rabbitmq", 0o640, s.definitions()),
+		whole(brokerDefinitions, "root:rabbitmq", 0o640, s.definitions()),
 	}
 	return slices.Concat(out, portMapperFiles(s), s.topology().brokerStorageFiles(s))
 }
@@ -54,12 +54,9 @@ func brokerFiles(s *site) []File {
 // definitions are what the broker makes sure of at each start: the services' user, and
 // where wanted the mirroring of queues.
 func (s *site) definitions() string {
-	text, err := json.MarshalIndent(object{
-		"users":       []object{{"name": "openstack", "password_hash": s.secrets.rabbitHash("rabbitmq"), "hashing_algorithm": "rabbit_password_hashing_sha256", "tags": ""}},
-		"vhosts":      []object{{"name": "/"}},
-		"permissions": []object{{"user": "openstack", "vhost": "/", "configure": ".*", "write": ".*", "read": ".*"}},
-		"policies":    s.topology().queuePolicies(),
-	}, "", "  ")
+	all := defineBrokerUser(brokerUser, s.brokerHash())
+	all["vhosts"], all["policies"] = []object{{"name": "/"}}, s.topology().queuePolicies()
+	text, err := json.MarshalIndent(all, "", "  ")
 	if err != nil {
 		panic(err) // maps of strings can always be written
 	}
@@ -79,7 +76,7 @@ func (c *Cloud) Files(n Node, secrets Secrets, m Machine) []File {
 		out = append(out, c.readBy(p.files(s), p.agents()...)...)
 	}
 	out = append(out, Bundle{Edits: s.providerFiles()}.Files()...)
-	return customize(append(append(out, s.hypervisorFiles()...), credentials(s)), s.listCustom())
+	return customize(append(append(out, s.hypervisorFiles()...), s.controllerListenerFile(), credentials(s)), s.listCustom())
 }
 
 // readBy notes the resources that read files.

@@ -29,13 +29,13 @@ func (s *site) catalogue() Step {
 			continue
 		}
 		if p.name != "keystone" {
-			b.WriteString(formatCall("add_user", p.name, s.secrets.Of(p.name)))
+			b.WriteString(formatCall("add_user", s.ActingUser(p.name), s.secrets.Of(p.name)))
 		}
 		port := p.ports()[0].number
 		b.WriteString(formatCall("add_service", p.name, p.kind, s.inner(port)+p.path, s.outer(port)+p.path))
 	}
 	if s.Has("ceilometer") { // it has no API
-		b.WriteString(formatCall("add_user", "ceilometer", s.secrets.Of("ceilometer")))
+		b.WriteString(formatCall("add_user", s.ActingUser("ceilometer"), s.secrets.Of("ceilometer")))
 	}
 	if s.Has("heat") {
 		b.WriteString(formatCall("add_heat_domain", s.secrets.Of("heat_domain_admin")))

@@ -61,6 +61,20 @@ def add_user(name: str, password: str) -> None:
         keystone.roles.grant(ensure_role(role), user=user, project=project)
 
 
+def copy_roles(name: str, to: str) -> None:
+    """Includes the roles that the operator has granted in the project to which the services log in."""
+    [project] = keystone.projects.list(name="service", domain="default")
+    [target] = keystone.users.list(name=to, domain="default")
+    for user in keystone.users.list(name=name, domain="default"):
+        for assignment in keystone.role_assignments.list(user=user, project=project, effective=True):
+            keystone.roles.grant(assignment.role["id"], user=target, project=project)
+
+
+def remove_user(name: str) -> None:
+    for user in keystone.users.list(name=name, domain="default"):
+        keystone.users.delete(user)
+
+
 def add_service(name: str, kind: str, internal: str, public: str) -> None:
     service = next(iter(keystone.services.list(type=kind)), None) or keystone.services.create(name, type=kind)
     for interface, wanted in (("public", public), ("internal", internal), ("admin", internal)):

@@ -24,6 +24,7 @@ func glanceService() service {
 	api := program{"glance", glanceConf}.api("glance-api", "Glance, the image service", glancePort, "/healthcheck", "/v2/images?limit=1",
 		frontend{name: "glance", quick: true, bulk: true})
 	return service{name: "glance", databases: []string{"glance"}, kind: "image", daemons: []Daemon{api}, files: glance,
+		credentials: usualCredentials("glance", glanceConf),
 		steps: func(*site) []Step {
 			return []Step{stepAs("glance", "migrate the glance database", "glance-manage", "db_sync").migrating("glance")}
 		}}
@@ -69,7 +70,8 @@ func glance(s *site) []File {
 	}
 	// The store is enabled even while it is not the default, so that its images stay readable.
 	login := lines(swiftStoreLogin, "root:glance", 0o640, " = ", in(swiftStore, "auth_version", "3", "auth_address", s.inner(keystonePort)+"/v3",
-		"user", "service:glance", "key", escapePercent(s.secrets.Of("glance")), "user_domain_id", "default", "project_domain_id", "default"))
+		"user", "service:"+s.ActingUser("glance"),
+		"key", escapePercent(s.secrets.Of("glance")), "user_domain_id", "default", "project_domain_id", "default"))
 	login.Secret = true
 	return append(files, login, amend(amend(config, s.enableSwiftStore), s.selectStore))
 }

@@ -7,7 +7,10 @@ const heatConf = "/etc/heat/heat.conf"
 func heatService() service {
 	p := program{"heat", heatConf}
 	api := p.api("heat-api", "Heat's API", 8004, "/healthcheck", "/v1/PROJECT/stacks?limit=1", frontend{name: "heat", unit: "heat-api", flags: closing})
-	return service{name: "heat", databases: []string{"heat"}, kind: "orchestration", path: "/v1/%(project_id)s", secrets: []string{"heat.encryption", "heat_domain_admin"},
+	return service{name: "heat", databases: []string{"heat"}, kind: "orchestration", path: "/v1/%(project_id)s",
+		credentials: []Credential{databaseCredential("heat", heatConf, "database"),
+			{Name: "heat", store: inKeystoneFixed}, {Name: "heat_domain_admin", store: inKeystoneFixed},
+			{Name: "heat.encryption", store: inStoredData}},
 		daemons: []Daemon{api, p.worker("heat-engine", "Heat's engine")}, files: heat,
 		steps: func(*site) []Step {
 			return []Step{stepAs("heat", "migrate the heat database", "heat-manage", "db_sync").migrating("heat")}

@@ -4,16 +4,24 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+
+	"mainstay/internal/pure/exposure"
 )
 
-const horizonManage = "/usr/share/openstack-dashboard/manage.py"
+const (
+	horizonManage = "/usr/share/openstack-dashboard/manage.py"
+	horizonConf   = "/etc/openstack-dashboard/local_settings.d/_0090_mainstay.py"
+)
 
 func horizonService() service {
 	apache := Daemon{Agent: "horizon", Title: "Horizon and its web server", Units: []string{"apache2"},
 		Program: "apache2", User: "root", Args: []string{"-DFOREGROUND"}, Config: "/etc/apache2/apache2.conf", ConfigFlag: "-f",
 		Port: 80, HealthPath: "/horizon/", frontend: &frontend{name: "horizon", secure: 443, check: "/horizon/auth/login/"},
 		packages: []string{"openstack-dashboard-apache", "python3-mysqldb"}}
-	return service{name: "horizon", databases: []string{"horizon"}, secrets: []string{"horizon"}, daemons: []Daemon{apache}, files: horizon,
+	return service{name: "horizon", databases: []string{"horizon"}, daemons: []Daemon{apache}, files: horizon,
+		credentials: []Credential{{Name: "horizon"}, {Name: "horizon.database", store: inDatabase, user: "horizon",
+			path: horizonConf, read: readPattern(`"PASSWORD": "(.*)"`)}},
+		listeners: occasionally(listenOn(onService, exposure.Owner{Unit: "apache2"}, 443)),
 		steps: func(*site) []Step {
 			return []Step{stepAs("www-data", "migrate the horizon database", horizonManage, "migrate", "--noinput", "sessions").
 				migrating("horizon")}
@@ -22,7 +30,7 @@ func horizonService() service {
 
 func horizon(s *site) []File {
 	return []File{apachePorts(s), apacheSecureSite(), whole("/etc/apache2/conf-enabled/openstack.conf", "root:root", 0o644, generated+horizonSite),
-		whole("/etc/openstack-dashboard/local_settings.d/_0090_mainstay.py", "root:www-data", 0o640, horizonSettings(s)),
+		whole(horizonConf, "root:www-data", 0o640, horizonSettings(s)),
 		whole("/etc/openstack-dashboard/local_settings.d/_0080_pyscss.py", "root:root", 0o644, scssWorkaround),
 		unitFile("horizon-sessions.service", "[Unit]\nDescription=Delete Horizon's expired sessions\n\n[Service]\nType=oneshot\nUser=www-data\nExecStart="+horizonManage+" clearsessions\n"),
 		unitFile("horizon-sessions.timer", "[Unit]\nPartOf=apache2.service\n\n[Timer]\nOnCalendar=daily\nRandomizedDelaySec=6h\n"),

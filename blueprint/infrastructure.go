@@ -4,36 +4,43 @@ package blueprint
 
 func (c *Cloud) databaseComponent() Component {
 	return Component{
-		Name: "mariadb",
+		Name:      "mariadb",
+		Listeners: c.databaseListeners(),
 	}
 }
 
 func (c *Cloud) brokerComponent() Component {
 	return Component{
-		Name: "rabbitmq",
+		Name:        "rabbitmq",
+		Listeners:   c.brokerListeners(),
+		Credentials: brokerCredentials(),
 	}
 }
 
 func (c *Cloud) cacheComponent() Component {
 	return Component{
-		Name: "memcached",
+		Name:      "memcached",
+		Listeners: cacheListeners(),
 	}
 }
 
 func (c *Cloud) balancerComponent() Component {
 	return Component{
-		Name: "haproxy",
+		Name:      "haproxy",
+		Listeners: c.balancerListeners(),
 	}
 }
 
 func (c *Cloud) ovnComponent() Component {
 	return Component{
-		Name: "ovn",
+		Name:      "ovn",
+		Listeners: ovnListeners(),
 	}
 }
 
 func (c *Cloud) libvirtComponent() Component {
 	return Component{
-		Name: "libvirt",
+		Name:      "libvirt",
+		Listeners: c.libvirtListeners(),
 	}
 }

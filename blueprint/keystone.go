@@ -15,7 +15,8 @@ func keystoneService() service {
 	api := program{"keystone", keystoneConf}.api("keystone", "Keystone, the identity service", keystonePort, "/healthcheck", "",
 		frontend{name: "keystone", unit: "keystone", flags: closing, quick: true})
 	api.Program, api.IssuesTokens = "keystone-all", true
-	return service{name: "keystone", databases: []string{"keystone"}, kind: "identity", path: "/v3", daemons: []Daemon{api}, files: keystone, steps: keystoneSteps}
+	return service{name: "keystone", databases: []string{"keystone"}, kind: "identity", path: "/v3", daemons: []Daemon{api}, files: keystone, steps: keystoneSteps,
+		credentials: []Credential{databaseCredential("keystone", keystoneConf, "database"), adminCredential()}}
 }
 
 func keystone(s *site) []File {
@@ -53,10 +54,16 @@ func limitCacheTimes() []setting {
 // keystoneSteps leave Keystone's endpoints to the catalog step: the bootstrap command would
 // replace an https URL with an http one.
 func keystoneSteps(s *site) []Step {
-	admin := stepAs("keystone", "create the admin user", "keystone-manage", "bootstrap", "--bootstrap-region-id", s.Region)
-	admin.Env = []string{"OS_BOOTSTRAP_PASSWORD=" + s.secrets.Of("admin")}
+	admin := s.bootstrapAdmin("create the admin user")
 	return []Step{stepAs("keystone", "migrate the keystone database", "keystone-manage", "db_sync").
 		migrating("keystone"), admin}
+}
+
+// bootstrapAdmin creates the admin user, or sets its password without needing the old one.
+func (s *site) bootstrapAdmin(title string) Step {
+	admin := stepAs("keystone", title, "keystone-manage", "bootstrap", "--bootstrap-region-id", s.Region)
+	admin.Env = []string{"OS_BOOTSTRAP_PASSWORD=" + s.secrets.Of("admin")}
+	return admin
 }
 
 // FirstStagedKey returns key 0 of a new repository, such as "fernet-keys".

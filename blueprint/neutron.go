@@ -48,8 +48,9 @@ func neutronService() service {
 	for i := range agents {
 		agents[i].when = usesAgents
 	}
-	return service{name: "neutron", databases: []string{"neutron"}, kind: "network", secrets: []string{"metadata"},
-		daemons: slices.Concat([]Daemon{api, periodic}, agents, ovnDaemons(p)), files: neutron, steps: neutronSteps, prerequisites: startOVN, constraints: ovnConstraints}
+	return service{name: "neutron", databases: []string{"neutron"}, kind: "network",
+		credentials: usualCredentials("neutron", neutronConf, Credential{Name: "metadata"}),
+		daemons:     slices.Concat([]Daemon{api, periodic}, agents, ovnDaemons(p)), files: neutron, steps: neutronSteps, prerequisites: startOVN, constraints: ovnConstraints}
 }
 
 func neutronSteps(*site) []Step {

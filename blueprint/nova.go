@@ -3,6 +3,8 @@ package blueprint
 import (
 	"fmt"
 	"slices"
+
+	"mainstay/internal/pure/exposure"
 )
 
 const (
@@ -16,6 +18,8 @@ func placementService() service {
 	api := program{"placement", placementConf}.api("placement-api", "Placement", 8778, "/", "/resource_providers?name=mainstay-health-check",
 		frontend{name: "placement", unit: "placement-api", quick: true})
 	return service{name: "placement", databases: []string{"placement"}, kind: "placement", daemons: []Daemon{api}, files: placement,
+		credentials: []Credential{databaseCredential("placement", placementConf, "placement_database"),
+			userCredential("placement", placementConf, "keystone_authtoken")},
 		steps: func(*site) []Step {
 			return []Step{stepAs("placement", "migrate the placement database", "placement-manage", "db", "sync").
 				migrating("placement")}
@@ -38,7 +42,8 @@ func novaService() service {
 	console := p.api("nova-novncproxy", "Nova's VNC console", vncPort, "", "", frontend{name: "nova-console"})
 	console.Aliases, console.packages = []string{"nova-novnc", "nova-vnc"}, []string{"nova-consoleproxy"}
 	return service{name: "nova", needs: []string{"placement", "glance", "neutron"}, databases: []string{"nova", "nova_api", "nova_cell0"}, kind: "compute", path: "/v2.1",
-		daemons: []Daemon{api, metadata, conductor, scheduler, console}, files: nova, steps: novaSteps, constraints: novaConstraints}
+		credentials: usualCredentials("nova", novaConf),
+		daemons:     []Daemon{api, metadata, conductor, scheduler, console}, files: nova, steps: novaSteps, constraints: novaConstraints}
 }
 
 // novaClientSettings are the settings of nova.conf that nova-compute needs, too.
@@ -81,12 +86,14 @@ func nova(s *site) []File {
 	return append(s.uwsgi("nova"), f, lines("/etc/default/nova-consoleproxy", "root:root", 0o644, "=", in("", "NOVA_CONSOLE_PROXY_TYPE", "novnc")))
 }
 
-func novaSteps(*site) []Step {
+func novaSteps(s *site) []Step {
 	return []Step{
 		stepAs("nova", "migrate the nova API database", "nova-manage", "api_db", "sync").migrating("nova_api"),
 		stepAs("nova", "map nova cell0", "nova-manage", "cell_v2", "map_cell0"),
+		s.UpdateCells(), // an existing mapping may have an old password
 		stepAs("nova", "migrate the nova cell databases", "nova-manage", "db", "sync").migrating("nova", "nova_cell0"),
 		stepAs("nova", "create nova cell1", "sh", "-c", "nova-manage cell_v2 list_cells | grep -q ' cell1 ' || nova-manage cell_v2 create_cell --name cell1"),
+		s.UpdateCells(),
 	}
 }
 
@@ -106,7 +113,8 @@ const (
 
 func frontService() service {
 	return service{name: front, optional: true, needs: []string{"nova"}, files: novaFront,
-		daemons: []Daemon{systemdDaemon(front, frontUnit)}}
+		listeners: listenOn(onService, exposure.Owner{Unit: frontUnit}, frontPort),
+		daemons:   []Daemon{systemdDaemon(front, frontUnit)}}
 }
 
 func novaFront(s *site) []File {

@@ -60,12 +60,7 @@ func (c *Cloud) Passwords(text []byte, file string) (map[string]string, []conf.P
 	for i := range problems { // the parser would quote the line
 		problems[i].Key, problems[i].Msg, problems[i].Remedy = "", "cannot parse this line as a key or a section", "use NAME: PASSWORD"
 	}
-	known := []string{"admin", "rabbitmq", "erlang"}
-	for _, s := range services() {
-		if known = append(known, s.secrets...); c.Has(s.name) {
-			known = append(known, s.name, s.name+".database")
-		}
-	}
+	known := c.listPasswordNames()
 	out := map[string]string{}
 	var limit errlimit.Counter
 	for _, p := range root.Keys {
@@ -154,19 +149,4 @@ func hideURLs(text string) string {
 		parts[i] = m[1] + hidden + m[2]
 	}
 	return text[:len(text)-len(rest)] + strings.Join(parts, ",")
-}
-
-// ChangesPassword reports whether a generated file would get another password for the same
-// database, or for the admin user.
-func ChangesPassword(have, want string) bool {
-	read := func(text string) (login, database, admin string) {
-		url, _ := ReadOption(text, "database", "connection")
-		login, database, _ = strings.Cut(url, "@")
-		_, admin, _ = strings.Cut(text, "OS_PASSWORD=")
-		admin, _, _ = strings.Cut(admin, "\n")
-		return login, database, admin
-	}
-	oldLogin, oldDatabase, oldAdmin := read(have)
-	login, database, admin := read(want)
-	return database != "" && database == oldDatabase && login != oldLogin || oldAdmin != "" && admin != oldAdmin
 }

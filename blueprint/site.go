@@ -77,7 +77,8 @@ func (s *site) sql(section, user, name string) []setting {
 // database. Given a list of brokers, Debian's services ask a dead one for ever.
 func (s *site) bus() []setting {
 	queues := slices.Concat(s.topology().queueSettings(), s.replyQueueSettings(), s.notifications())
-	return append(in("DEFAULT", "transport_url", fmt.Sprintf("rabbit://openstack:%s@%s:5672/", s.secrets.inURL("rabbitmq"), s.nearest())), queues...)
+	return append(in("DEFAULT", "transport_url", fmt.Sprintf("rabbit://%s:%s@%s:5672/",
+		s.ActingUser(brokerUser), s.secrets.inURL("rabbitmq"), s.nearest())), queues...)
 }
 
 // caches returns the addresses of all memcached servers.
@@ -106,7 +107,8 @@ func (s *site) shared() []setting {
 // login has a service log in to others as a user.
 func (s *site) login(section, user string) []setting {
 	return in(section, "auth_type", "password", "auth_url", s.inner(keystonePort)+"/v3", "project_name", "service",
-		"project_domain_name", "Default", "user_domain_name", "Default", "username", user, "password", s.secrets.inFile(user))
+		"project_domain_name", "Default", "user_domain_name", "Default", "username", s.ActingUser(user),
+		"password", s.secrets.inFile(user))
 }
 
 // Timeouts of calls between services, in seconds. Without one, a lost response blocks a worker.

@@ -8,12 +8,14 @@ import (
 	"strings"
 
 	"mainstay/conf"
+	"mainstay/internal/pure/exposure"
 )
 
 const (
 	swiftProxyPort = 8080
 	swiftRsyncPort = 6203 // not 873, which may belong to the operator's own rsync daemon
 	defaultObjects = "/srv/node"
+	swiftLogin     = "/etc/swift/keystone-authtoken.conf" // proxy-server.conf is world-readable
 )
 
 // swiftServer is one of Swift's three storage servers.
@@ -53,8 +55,11 @@ func swiftService() service {
 	}
 	proxy := swiftServer{kind: "proxy", port: swiftProxyPort}.daemon()
 	proxy.frontend, proxy.packages = &frontend{name: "swift", bulk: true}, []string{"swift-proxy", "python3-keystonemiddleware", "python3-swiftclient"}
-	return service{name: "swift", optional: true, kind: "object-store", path: "/v1/AUTH_%(project_id)s", secrets: []string{"swift.prefix", "swift.suffix"},
-		daemons: append(daemons, proxy), files: swift,
+	return service{name: "swift", optional: true, kind: "object-store", path: "/v1/AUTH_%(project_id)s",
+		credentials: []Credential{userCredential("swift", swiftLogin, "keystone_authtoken"),
+			{Name: "swift.prefix", store: inStoredData}, {Name: "swift.suffix", store: inStoredData}},
+		listeners: listenOn(onService, exposure.Owner{Unit: "swift-rsync"}, swiftRsyncPort),
+		daemons:   append(daemons, proxy), files: swift,
 		// Starting all of Swift's daemons at once can starve the node's other services.
 		constraints: func(w *writer) {
 			w.line("order swift-in-turn Optional: swift-account-clone swift-container-clone swift-object-clone swift-proxy-clone symmetrical=false")
@@ -140,7 +145,6 @@ const swiftPipeline = "catch_errors gatekeeper healthcheck proxy-logging cache l
 	"copy container-quotas account-quotas slo dlo versioned_writes symlink proxy-logging proxy-server"
 
 func swiftProxy(s *site) []File {
-	const tokens = "/etc/swift/keystone-authtoken.conf" // proxy-server.conf is world-readable
 	config := lines("/etc/swift/proxy-server.conf", "root:root", 0o644, " = ",
 		in("DEFAULT", "bind_ip", s.listens(), "bind_port", strconv.Itoa(swiftProxyPort), "workers", strconv.Itoa(s.workers())),
 		in("app:proxy-server", "account_autocreate", "true"),
@@ -150,7 +154,7 @@ func swiftProxy(s *site) []File {
 		// With a cache per node, one proxy would deny a container that another has just created.
 		in("filter:cache", "memcache_servers", strings.Join(s.caches(), ":11211,")+":11211"),
 		unset(in("filter:cache", "io_timeout", "0.5", "error_suppression_limit", "2")),
-		in("filter:authtoken", "paste.filter_factory", "keystonemiddleware.auth_token:filter_factory", "oslo_config_project", "swift", "oslo_config_file", tokens),
+		in("filter:authtoken", "paste.filter_factory", "keystonemiddleware.auth_token:filter_factory", "oslo_config_project", "swift", "oslo_config_file", swiftLogin),
 		in("filter:keystoneauth", "use", "egg:swift#keystoneauth"), unset(in("filter:keystoneauth", "operator_roles", "admin, member")))
 	config = amend(config, func(f *ini) {
 		pipeline, _ := f.get("pipeline:main", "pipeline")
@@ -158,7 +162,7 @@ func swiftProxy(s *site) []File {
 			f.set("pipeline:main", "pipeline", swiftPipeline, " = ")
 		}
 	})
-	return []File{config, lines(tokens, "root:swift", 0o640, " = ", s.tokens("swift"),
+	return []File{config, lines(swiftLogin, "root:swift", 0o640, " = ", s.tokens("swift"),
 		// Public containers and temporary URLs need no token.
 		in("keystone_authtoken", "delay_auth_decision", "true", "include_service_catalog", "false"),
 		// The services share their cache of validated tokens, and Heat and Nova need the catalog in it.

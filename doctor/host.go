@@ -1,6 +1,11 @@
 package doctor
 
-import "mainstay/ops"
+import (
+	"mainstay/doctor/inspection"
+	"mainstay/ops"
+)
+
+const unexpectedListener = Check(inspection.UnexpectedListener)
 
 func listHostWarnings() []record {
 	return []record{
@@ -11,6 +16,8 @@ func listHostWarnings() []record {
 		{Check(ops.HostPCS), ":NODE", "After a migration, the installed pcs fails on a sample configuration."},
 		{Check(ops.HostPriority), ":NODE", "The kernel refuses the daemon real-time priority. This is not " +
 			"reported in containers."},
+		{unexpectedListener, ":NODE:ADDRESS:PORT", "A service of a generated OpenStack cloud has an " +
+			"[unexpected listener](openstack-reference.md#ports)."},
 	}
 }
 
@@ -27,4 +34,9 @@ func (d *diagnosis) checkHost(f *ops.NodeFacts) {
 			d.report(Check(p.Kind), f.Node, f.Node+": "+p.Detail, consequence, "On that node, "+p.Remedy+".")
 		}
 	}
+}
+
+func (d *diagnosis) reportListener(node string, p ops.ResourceProblem) {
+	d.report(unexpectedListener, node+":"+p.Name, node+": "+p.Detail,
+		"An internal service may be reachable from the public network.", p.Fix+". Then "+repeatChecks+".")
 }

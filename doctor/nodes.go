@@ -157,6 +157,10 @@ func (d *diagnosis) checkResourceNeeds(f *ops.NodeFacts) {
 	}
 	attributes, companions := d.config.NodeAttributes(node.Elem), d.config.Companions()
 	for _, p := range f.Resources {
+		if Check(p.Kind) == unexpectedListener {
+			d.reportListener(f.Node, p)
+			continue
+		}
 		if p.Kind == ops.UnitDependency || p.Kind == ops.UnitActive || p.Kind == ops.UnitUnverified {
 			d.reportUnitProblem(f.Node, p)
 			continue

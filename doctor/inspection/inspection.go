@@ -6,6 +6,7 @@
 package inspection
 
 import (
+	"slices"
 	"time"
 
 	"mainstay/agent"
@@ -67,6 +68,17 @@ type Response struct {
 	Results map[string]Result
 	Units   []ops.ResourceProblem // about the claims
 	Memory  Memory
+
+	// Listeners is apart from Units, because a patch takes an unknown kind of problem there for one that prevents a start.
+	Listeners []ops.ResourceProblem `json:",omitempty"`
+}
+
+// UnexpectedListener is the kind of Response.Listeners. Such a problem names no resources.
+const UnexpectedListener ops.ResourceProblemKind = "unexpected-listener"
+
+// ListHostProblems returns the problems that belong to no subject.
+func (r Response) ListHostProblems() []ops.ResourceProblem {
+	return slices.Concat(r.Units, r.Listeners)
 }
 
 // Memory saves repeating costly work while its inputs are unchanged.

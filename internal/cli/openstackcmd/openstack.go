@@ -27,12 +27,18 @@ func (a *app) addDeployment(c *cobra.Command, local, all deployment) *cobra.Comm
 	c.Flags().StringVar(&o.Root, "root", "", "work on files below this directory, without changing the host or the cluster")
 	c.Flags().StringVar(&o.Seed, "seed", "", "file with the seed of all passwords and keys, which several images can share; apply creates it if it does not exist")
 	c.Flags().BoolVar(&o.Force, "force", false, "accept a design that cannot survive a failure, an offline controller, an older certificate, or turning TLS off")
+	if c.Name() == "apply" {
+		c.Flags().BoolVar(&o.ChangePasswords, "change-passwords", false,
+			"with --all, put changed passwords into effect in the running cloud")
+	}
 	c.RunE = func(c *cobra.Command, args []string) error {
 		switch {
 		case *everywhere && o.Node+o.Root != "":
 			return face.Failf(face.Usage, "--all cannot be combined with --node or --root")
 		case *everywhere:
 			return all(a.deployer(), c.Context(), args[0], o)
+		case o.ChangePasswords:
+			return face.Failf(face.Usage, "--change-passwords requires --all")
 		case o.Prune:
 			return face.Failf(face.Usage, "--prune requires --all")
 		}

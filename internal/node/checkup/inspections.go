@@ -195,7 +195,7 @@ func (in *inspector) run(ctx context.Context, request inspection.Request) (*doct
 		}
 		results[id] = r
 	}
-	return &doctor.Inspected{Results: results, Units: response.Units}, cpu
+	return &doctor.Inspected{Results: results, Units: response.ListHostProblems()}, cpu
 }
 
 // noteIndirectTraits starts a round if another member has discovered something that this one should

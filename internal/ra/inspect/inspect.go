@@ -20,6 +20,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/doctor/inspection"
+	"mainstay/internal/pure/exposure"
 	"mainstay/ops"
 )
 
@@ -56,6 +57,7 @@ func Inspect(request inspection.Request) inspection.Response {
 	units := make(chan []ops.ResourceProblem, 1)
 	go func() { units <- checkClaims(request.Claims) }()
 	response := newRound(request, "/", defaultLimits()).run()
+	response.Listeners = checkExposure(exposure.PolicyFile)
 	response.Units = <-units
 	return response
 }

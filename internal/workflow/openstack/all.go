@@ -61,6 +61,7 @@ func (dep *Deployer) PlanAll(ctx context.Context, file string, o Options) error 
 		return err
 	}
 	dep.useOldestRelease(s, result)
+	dep.reportPasswordChange(s)
 	lines, err := dep.reportResourceChanges(s)
 	if err != nil {
 		return err
@@ -93,6 +94,13 @@ func (dep *Deployer) ApplyAll(ctx context.Context, file string, o Options) error
 	if err != nil {
 		return err
 	}
+	if change, due := s.findPasswordChange(); due {
+		return (&passwordChanger{dep: dep, file: file, options: o, site: s, nodes: nodes}).run(ctx, change)
+	}
+	return dep.applyCloud(ctx, s, nodes, file, o)
+}
+
+func (dep *Deployer) applyCloud(ctx context.Context, s *site, nodes []string, file string, o Options) error {
 	checked, err := dep.runTask(ctx, nodes, dep.newRequest(ops.DeployCheck, file, o))
 	if err != nil {
 		return failure.From(err).WithOutcome("nothing was changed")
@@ -163,7 +171,7 @@ func (dep *Deployer) updateCluster(ctx context.Context, s *site, last []blueprin
 	}
 	// A release or a description can add resources that need no first-start step.
 	steps := []blueprint.Step{{Title: "the distribution of keys and certificates", Start: []string{blueprint.KeysResource}}, s.cloud.UpdateCatalog(s.secrets)}
-	steps = append(steps, s.cloud.StartAdded(s.runs)...)
+	steps = slices.Concat(s.cloud.SetBrokerPassword(s.secrets), steps, s.cloud.StartAdded(s.runs))
 	if !s.cloud.Passive {
 		if err := dep.updateBrokerMembers(ctx, s); err != nil {
 			return err

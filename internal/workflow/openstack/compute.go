@@ -216,7 +216,8 @@ func (dep *Deployer) startOnComputes(ctx context.Context, s *site, edits []cib.E
 // checkEmpty refuses to remove compute hosts that still have instances.
 func (s *site) checkEmpty(ctx context.Context) error {
 	const remedy = "migrate or delete the host's instances, or use --force to leave them unmanaged"
-	cloud, err := nova.Open(ctx, nova.Account{URL: s.cloud.IdentityURL(), User: "nova", Password: s.secrets.Of("nova"), Project: "service",
+	cloud, err := nova.Open(ctx, nova.Account{URL: s.cloud.IdentityURL(), User: s.cloud.ActingUser("nova"),
+		Password: s.secrets.Of("nova"), Project: "service",
 		UserDomain: "Default", ProjectDomain: "Default", Region: s.cloud.Region, Endpoint: "internalURL"})
 	for _, name := range s.omittedHosts {
 		count := 0

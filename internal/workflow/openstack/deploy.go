@@ -98,6 +98,7 @@ func (dep *Deployer) Apply(ctx context.Context, file string, o Options) error {
 		return err
 	}
 	dep.warnOfRetained(s, file)
+	dep.reportPasswordChange(s)
 	dep.reportRestarts(stale)
 	dep.reportComputeAdvice(s, file)
 	if s.needsSetup() {
@@ -111,7 +112,7 @@ func (dep *Deployer) checkNode(ctx context.Context, s *site, o Options) error {
 	if err := s.checkPackages(); err != nil {
 		return err
 	}
-	if err := s.checkNetwork(); err != nil {
+	if err := cmp.Or(s.checkNetwork(), dep.checkCookie(s)); err != nil {
 		return err
 	}
 	if err := dep.validateResources(s, o); err != nil {
@@ -142,6 +143,7 @@ func (dep *Deployer) applyNode(ctx context.Context, s *site) ([]string, error) {
 	if err := s.recordStorage(ctx); err != nil {
 		return nil, err
 	}
+	dep.updateCells(ctx, s)
 	if err := dep.writeFiles(ctx, s); err != nil {
 		return nil, err
 	}
@@ -166,6 +168,9 @@ func (dep *Deployer) Setup(ctx context.Context, file string, o Options) error {
 	switch {
 	case s.root == nil:
 		return client.ErrNoDaemon
+	case s.isChangingPasswords() && s.runs(s.cloud.Resource("keystone")): // its steps would revoke passwords in use
+		return failure.Newf(failure.Unsafe, "a password change is unfinished; nothing was changed").
+			WithRemedy("finish it with %s", changePasswordsCommand)
 	case len(s.secrets.Seed) == 0 || intent.Resource(s.root, "vip") == nil:
 		return failure.Newf(failure.NotConfigured, "the OpenStack resources are not configured in the cluster yet").
 			WithRemedy("run \"mainstay openstack apply --all %s\"", file)

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"mainstay/blueprint"
 	"mainstay/internal/api/failure"
 )
 
@@ -53,16 +52,6 @@ func (s *site) checkTrust(o Options) error {
 			WithRemedy("set the key \"certificate\" in the description, or use --force if the clients trust the generated CA")
 	}
 	return nil
-}
-
-// checkPasswords rejects a rolling restart with passwords that the database and Keystone do not have yet.
-func (s *site) checkPasswords() error {
-	i := slices.IndexFunc(s.files, func(f cloudFile) bool { return blueprint.ChangesPassword(f.have, f.want) })
-	if i < 0 || !s.deployed || len(s.secrets.Seed) == 0 {
-		return nil
-	}
-	return failure.Newf(failure.Unsafe, "%s would get a password that is not in effect yet", s.files[i].path).
-		WithRemedy("check the key \"passwords\"; to change a password, run \"mainstay openstack apply\" on each node, then \"setup\", then \"apply --all\"")
 }
 
 // warnOfImageDirectory reports a directory that Glance would create on the node's own disk.

@@ -96,7 +96,7 @@ func (dep *Deployer) findStale(s *site) (map[string]int64, error) {
 	maps.DeleteFunc(stale, func(id string, changed int64) bool { return findLastStart(s.root, s.node.Name, id) > changed })
 	for _, f := range s.files {
 		for _, id := range f.Reads {
-			if f.changes() {
+			if f.changes() && !s.cloud.SparesRestart(f.Path, f.have, f.want) {
 				stale[id] = dep.Now().Unix()
 			}
 		}

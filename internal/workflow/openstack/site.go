@@ -52,6 +52,8 @@ type Options struct {
 	Force bool // accept a design that is not highly available, or a change that weakens TLS
 	Prune bool // remove the services that the description no longer lists
 
+	ChangePasswords bool // confirms new passwords for the databases or the admin user
+
 	anyNode bool // the result is the same for all controllers
 }
 
@@ -160,10 +162,8 @@ func (dep *Deployer) loadSite(ctx context.Context, file string, o Options, draw 
 		dep.Warn(fmt.Sprintf("%s does not exist, so apply starts from empty files", o.Root),
 			"to edit an image, mount it and pass its directory to --root")
 	}
-	if cloud.Own != "" {
-		if s.secrets.Own, err = dep.ownPasswords(cloud); err != nil {
-			return nil, err
-		}
+	if err := dep.loadPasswords(s); err != nil {
+		return nil, err
 	}
 	if s.secrets.Seed, err = dep.loadSeed(ctx, s, o, draw); err != nil {
 		return nil, err

@@ -39,6 +39,10 @@ func (dep *Deployer) PerformTask(ctx context.Context, q ops.DeployCloud) (result
 		return result, err
 	case ops.DeployCheck:
 		return result, cmp.Or(dep.checkNode(ctx, s, o), s.checkPasswords())
+	case checkPasswordChange:
+		stale, err := dep.findStale(s)
+		result.Stale = slices.Sorted(maps.Keys(stale))
+		return result, cmp.Or(err, dep.checkNode(ctx, s, o))
 	case ops.DeployApply:
 		result.Stale, err = dep.applyNode(ctx, s)
 		return result, err
