@@ -137,7 +137,8 @@ func (t activeActive) databaseSettings(n Node) []setting {
 		providerOptions("evs.keepalive_period=PT0.2S", "evs.inactive_check_period=PT0.1S", "evs.suspect_timeout=PT1S",
 			"evs.join_retrans_period=PT0.2S", "evs.inactive_timeout=PT5S",
 			// State transfers bind wsrep_node_address by themselves.
-			fmt.Sprintf("gmcast.listen_addr=tcp://%s:%d", n.Address, galeraGroupPort)),
+			fmt.Sprintf("gmcast.listen_addr=%s://%s:%d", t.transport(), n.Address, galeraGroupPort)),
+		t.galeraTLSSettings(),
 		in("mysqld", "default_storage_engine", "InnoDB", "binlog_format", "ROW", "innodb_autoinc_lock_mode", "2"))
 }
 

@@ -104,6 +104,7 @@ func (s *site) balanceNodes() string {
 	fmt.Fprintf(&b, "  http-request return status 503 if { path,field(2,/),in_table(%s) }\n  http-request return status 200\n", DrainTable)
 	s.writeDatabase(&b)
 	s.broker(&b)
+	s.writeChassisProxy(&b)
 	for _, p := range s.balancedPorts() {
 		s.writeFrontend(&b, p)
 		s.writeServers(&b, p)
@@ -115,7 +116,8 @@ func (s *site) balanceNodes() string {
 // Their queues for answers are then on a machine that does not die without them.
 func (s *site) broker(b *strings.Builder) {
 	fmt.Fprintf(b, "\nlisten openstack-broker from openstack\n  bind 127.0.0.1:5672\n  mode tcp\n  option tcplog\n  timeout client %s\n  timeout server %[1]s\n", sessions)
-	b.WriteString("  default-server check inter 1s fall 2 rise 2 on-marked-down shutdown-sessions\n")
+	fmt.Fprintf(b, "  default-server check inter 1s fall 2 rise 2 on-marked-down shutdown-sessions%s\n",
+		s.brokerCheckOptions())
 	for _, n := range s.Nodes {
 		role := " backup"
 		if n.Name == s.node.Name {

@@ -37,6 +37,7 @@ func (c *Cloud) Cluster(wait bool) string {
 	w.line("clone %s keys meta interleave=true failure-timeout=60s%s", KeysResource, w.role)
 	w.all = append(w.all, KeysResource)
 	c.topology().writeResources(w)
+	w.orderAfterCertificates()
 	w.watchLink()
 	var not []string
 	for _, n := range c.Nodes {

@@ -108,6 +108,7 @@ func (c *Cloud) ComputeBundle(n Node, secrets Secrets) Bundle {
 		b.Edits = append(b.Edits, BundleFile{Path: "/usr/local/share/ca-certificates/mainstay-openstack.crt", Owner: "root:root", Mode: 0o644,
 			Text: secrets.Certificates[AuthorityFile], Then: []string{"update-ca-certificates"}})
 	}
+	s.addCertificates(&b)
 	if c.proxiesBroker() {
 		b.Units, b.Packages = append(b.Units, "haproxy"), append(b.Packages, "haproxy")
 		b.Edits = append(b.Edits, BundleFile{Path: Balancer, Owner: "root:root", Mode: 0o644, Text: s.computeBalancer()})

@@ -14,7 +14,8 @@ func databaseFiles(s *site) []File {
 		// misses those that have an answer on its way.
 		"tcp_keepalive_time", "5", "tcp_keepalive_interval", "1", "tcp_keepalive_probes", "5", "idle_transaction_timeout", "30")
 	replication := s.topology().databaseSettings(s.node)
-	out := []File{lines("/etc/mysql/mariadb.conf.d/90-openstack.cnf", "root:root", 0o644, " = ", own, replication)}
+	out := []File{lines("/etc/mysql/mariadb.conf.d/90-openstack.cnf", "root:root", 0o644, " = ",
+		own, s.databaseTLSSettings(), replication)}
 	out[0].guard = func(have string) error {
 		if _, clustered := readINI(have).get("mysqld", "wsrep_cluster_address"); have != "" && clustered != (len(replication) > 0) {
 			return errors.New("the node is configured for the other mode, which keeps its databases elsewhere\n" +
@@ -41,14 +42,14 @@ func (c *Cloud) BrokerNodes() []string {
 // be in /etc/hosts.
 func brokerFiles(s *site) []File {
 	at := s.listens()
-	settings := in("", "listeners.tcp.1", at+":5672", "load_definitions", brokerDefinitions,
-		"distribution.listener.interface", at)
+	settings := append(s.brokerListener(), in("", "load_definitions", brokerDefinitions,
+		"distribution.listener.interface", at)...)
 	out := []File{
 		lines("/etc/rabbitmq/rabbitmq-env.conf", "root:root", 0o644, "=", in("", "USE_LONGNAME", "true", "NODENAME", "rabbit@"+at)),
 		lines("/etc/rabbitmq/rabbitmq.conf", "root:rabbitmq", 0o640, " = ", settings, s.topology().brokerSettings(), s.permitClassicQueues(), s.hastenFailureDetection()),
 		whole(brokerDefinitions, "root:rabbitmq", 0o640, s.definitions()),
 	}
-	return slices.Concat(out, portMapperFiles(s), s.topology().brokerStorageFiles(s))
+	return slices.Concat(s.secureDistribution(out[0]), out[1:], portMapperFiles(s), s.topology().brokerStorageFiles(s))
 }
 
 // definitions are what the broker makes sure of at each start: the services' user, and
@@ -68,7 +69,7 @@ func (c *Cloud) Files(n Node, secrets Secrets, m Machine) []File {
 	s := &site{Cloud: c, node: n, secrets: secrets, machine: m}
 	out := slices.Concat(c.readBy(databaseFiles(s), c.topology().databaseAgent()), c.readBy(brokerFiles(s), "rabbitmq"),
 		c.readBy([]File{words("/etc/memcached.conf", "root:root", 0o644, "-l", s.listens())}, "memcached"))
-	out = slices.Concat(out, certificateFiles(s), c.topology().routeFiles(s))
+	out = slices.Concat(s.memberCertificateFiles(), out, certificateFiles(s), c.topology().routeFiles(s))
 	if c.Balanced() {
 		out = append(out, balancerFile(s))
 	}

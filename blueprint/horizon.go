@@ -94,6 +94,7 @@ DATABASES = {"default": {
     "PASSWORD": "%s",
 }}
 `, s.Address.Addr(), s.inner(keystonePort), s.PublicHost(), s.Public.Addr(), s.listens(), s.secrets.Of("horizon"), s.nearest(), s.secrets.Of("horizon.database"))
+	text += s.horizonDatabaseTLS()
 	if !s.Has("nova") { // the default page needs Nova
 		text += `HORIZON_CONFIG["user_home"] = WEBROOT.rstrip("/") + "/project/api_access/"` + "\n"
 	}

@@ -1,6 +1,10 @@
 package blueprint
 
-import "mainstay/cib"
+import (
+	"strings"
+
+	"mainstay/cib"
+)
 
 // The files of a cloud with internal TLS. A certificate's file also contains its key, so that one
 // rename replaces both.
@@ -56,4 +60,38 @@ func (c *Cloud) databaseQuery() string {
 		return ""
 	}
 	return "?ssl_ca=" + InternalAuthority
+}
+
+// InternalTLSResources lists the controllers' resources whose connections depend on "internal_tls".
+// The first server is the database.
+func (c *Cloud) InternalTLSResources() (servers, clients []string) {
+	servers = c.resources([]string{c.topology().databaseAgent(), "rabbitmq"})
+	if c.securesOVN() {
+		servers = append(servers, c.resources([]string{"ovn-nb", "ovn-sb"})...)
+	}
+	for _, p := range c.chosen() {
+		clients = append(clients, subtract(c.resources(p.agents()), servers)...)
+	}
+	if c.Hyperconverged {
+		clients = append(clients, ComputeResource)
+	}
+	return servers, clients
+}
+
+// RequireDatabaseTLS returns the step after which the services' existing accounts need TLS.
+func (c *Cloud) RequireDatabaseTLS() Step {
+	step := Step{Title: "require TLS of the database users", Command: []string{"mariadb"}}
+	for _, p := range c.chosen() {
+		if len(p.databases) > 0 {
+			step.Input += "ALTER USER IF EXISTS '" + p.name + "'@'%'" + c.requireTLS() + ";\n"
+		}
+	}
+	return step
+}
+
+func (w *writer) orderAfterCertificates() {
+	if w.c.InternalTLS {
+		servers, _ := w.c.InternalTLSResources()
+		w.line("order %s Optional: %s ( %s ) symmetrical=false", certificatesFirst, KeysResource, strings.Join(servers, " "))
+	}
 }

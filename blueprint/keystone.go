@@ -22,7 +22,7 @@ func keystoneService() service {
 func keystone(s *site) []File {
 	out := append(s.uwsgi("keystone"), lines(keystoneConf, "root:keystone", 0o640, " = ",
 		s.sql("database", "keystone", "keystone"),
-		s.shared(), limitCacheTimes(), in("token", "provider", "fernet"),
+		s.shared(), limitCacheTimes(), in("token", "provider", "fernet"), s.cacheNoTokens(),
 		in("oslo_middleware", "enable_proxy_headers_parsing", "true")))
 	if s.machine.NoAppArmor { // Debian's file asks for it, and the service would not start
 		out = append(out, lines("/etc/keystone/keystone-uwsgi.ini", "root:root", 0o644, " = ",

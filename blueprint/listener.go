@@ -90,6 +90,9 @@ func (c *Cloud) balancerListeners() (out []Listener) {
 	if c.topology().proxiesInternalAddress() {
 		out = append(listenOn(onService, proxy, peers, drainPort), listenOn(onInternal, proxy, 3306)...)
 	}
+	if c.securesOVN() {
+		out = append(out, listenOn(onService, proxy, chassisPort)...)
+	}
 	for _, p := range c.balancedPorts() {
 		if c.topology().proxiesInternalAddress() {
 			serve(onInternal, p, internal)

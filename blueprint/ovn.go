@@ -42,7 +42,11 @@ func ovnDaemons(neutron program) []Daemon {
 				for _, n := range c.Nodes {
 					members = append(members, n.Name+"="+n.Address.String())
 				}
-				return fmt.Sprintf("ocf:mainstay:ovn-database params database=%s members=%q %s", kind, strings.Join(members, " "), data)
+				params := fmt.Sprintf("database=%s members=%q", kind, strings.Join(members, " "))
+				if c.InternalTLS {
+					params += " certificate=" + OVNCertificate + " ca_file=" + InternalAuthority
+				}
+				return "ocf:mainstay:ovn-database params " + params + " " + data
 			}}
 	}
 	northd := systemdDaemon("ovn-northd", "ovn-northd") // a lock in the database makes one of them active
@@ -103,21 +107,22 @@ func (c *Cloud) ReplacesAgents(path, text string) bool {
 func (c *Cloud) listRemotes(port int) string {
 	var out []string
 	for _, n := range c.Nodes {
-		out = append(out, fmt.Sprintf("tcp:%s:%d", n.Address, port))
+		out = append(out, fmt.Sprintf("%s:%s:%d", c.transport(), n.Address, port))
 	}
 	return strings.Join(out, ",")
 }
 
 func ovnFiles(s *site) []File {
+	flags := append(s.ovnTLSFlags(),
+		"--ovnnb-db="+s.listRemotes(northboundPort), "--ovnsb-db="+s.listRemotes(southboundPort))
 	// Unless this file exists, stopping Debian's ovn-northd.service also stops both databases.
-	northd := whole("/etc/ovn/ovn-northd-db-params.conf", "root:root", 0o644,
-		fmt.Sprintf("--ovnnb-db=%s --ovnsb-db=%s\n", s.listRemotes(northboundPort), s.listRemotes(southboundPort)))
+	northd := whole("/etc/ovn/ovn-northd-db-params.conf", "root:root", 0o644, strings.Join(flags, " ")+"\n")
 	ml2 := lines(ml2Conf, "root:neutron", 0o640, " = ",
 		listItems("ml2", "mechanism_drivers", "ovn"),
 		removed(listItems("ml2", "mechanism_drivers", "openvswitch", "l2population")), // Debian's
 		in("ml2_type_geneve", "max_header_size", "38"), unset(in("ml2_type_geneve", "vni_ranges", "1:65536")),
 		in("ovn", "ovn_nb_connection", s.listRemotes(northboundPort), "ovn_sb_connection", s.listRemotes(southboundPort), "ovn_metadata_enabled", "true"),
-		reconnectSettings())
+		reconnectSettings(), s.ovnTLSSettings("nb", "sb"))
 	ml2 = amend(ml2, func(f *ini) {
 		replaceItems(f, "ml2", "type_drivers", "flat,geneve", map[string]string{"vxlan": "geneve"})
 		replaceItems(f, "ml2", "tenant_network_types", "geneve", map[string]string{"vxlan": "geneve"})
@@ -168,7 +173,10 @@ func replaceItems(f *ini, section, key, initial string, replacements map[string]
 // network then waits for it, so it has a timeout and does not wait for basic.target.
 func (s *site) chassisFile(gateway bool) BundleFile {
 	options := fmt.Sprintf("external_ids:hostname=%%H external_ids:ovn-encap-type=geneve external_ids:ovn-encap-ip=%s \\\n  external_ids:ovn-remote=%s external_ids:ovn-remote-probe-interval=%s",
-		s.node.Tunnel, s.listRemotes(southboundPort), probeInterval)
+		s.node.Tunnel, s.listChassisRemotes(), probeInterval)
+	if s.InternalTLS {
+		options += fmt.Sprintf(" \\\n  -- set-ssl %s %[1]s %s", OVNCertificate, InternalAuthority)
+	}
 	text := generated + `[Unit]
 Description=Connect this host to OVN
 Wants=openvswitch-switch.service ovn-host.service
@@ -200,7 +208,8 @@ const ovnMetadataConf = "/etc/neutron/neutron_ovn_metadata_agent.ini"
 
 func (s *site) ovnMetadataFile() BundleFile {
 	return bundleINI(ovnMetadataConf, "root:neutron", 0o640, s.metadataSettings(),
-		in("ovs", "ovsdb_connection", "unix:/run/openvswitch/db.sock"), in("ovn", "ovn_sb_connection", s.listRemotes(southboundPort)), reconnectSettings())
+		in("ovs", "ovsdb_connection", "unix:/run/openvswitch/db.sock"),
+		in("ovn", "ovn_sb_connection", s.listChassisRemotes()), reconnectSettings(), s.ovnTLSSettings("sb"))
 }
 
 // startOVN starts the databases, without which Neutron's server does not start.
@@ -212,6 +221,7 @@ func startOVN(s *site) []Step {
 	// "add" keeps an operator's own values.
 	bfd := Step{Title: "set the failure detection of OVN's gateways", Tries: 3, Command: []string{"ovn-nbctl", "--timeout=60", "--db=" + s.listRemotes(northboundPort),
 		"add", "NB_Global", ".", "options", "bfd-min-rx=250", "bfd-min-tx=250", "bfd-mult=5"}}
+	bfd.Command = slices.Insert(bfd.Command, 1, s.ovnTLSFlags()...)
 	return []Step{{Title: "OVN", Start: s.resources([]string{"ovn-nb", "ovn-sb", "ovn-northd"})}, bfd}
 }
 

@@ -92,7 +92,8 @@ func (c *Cloud) resources(agents []string) []string {
 func (s *site) grants() string {
 	var b strings.Builder
 	user := func(name, password string) {
-		fmt.Fprintf(&b, "CREATE USER IF NOT EXISTS '%s'@'%%';\nALTER USER '%s'@'%%' IDENTIFIED BY '%s';\n", name, name, quoted(password))
+		fmt.Fprintf(&b, "CREATE USER IF NOT EXISTS '%s'@'%%';\nALTER USER '%s'@'%%' IDENTIFIED BY '%s'%s;\n",
+			name, name, quoted(password), s.requireTLS())
 	}
 	for _, p := range s.chosen() {
 		if len(p.databases) > 0 {

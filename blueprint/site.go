@@ -63,7 +63,8 @@ func formatURL(secure bool, host string, port int) string {
 func (s *site) nearest() string { return s.topology().dataAddress().String() }
 
 func (s *site) database(user, name string) string {
-	return fmt.Sprintf("mysql+pymysql://%s:%s@%s/%s", user, s.secrets.inURL(user+".database"), s.nearest(), name)
+	return fmt.Sprintf("mysql+pymysql://%s:%s@%s/%s", user, s.secrets.inURL(user+".database"), s.nearest(), name) +
+		s.databaseQuery()
 }
 
 // patience has a service wait for the database as long as it takes, and not die of it.
@@ -76,7 +77,8 @@ func (s *site) sql(section, user, name string) []setting {
 // bus is how a service reaches the brokers: through the balancer of the same machine, as the
 // database. Given a list of brokers, Debian's services ask a dead one for ever.
 func (s *site) bus() []setting {
-	queues := slices.Concat(s.topology().queueSettings(), s.replyQueueSettings(), s.notifications())
+	queues := slices.Concat(s.topology().queueSettings(), s.replyQueueSettings(), s.notifications(),
+		s.brokerClientTLSSettings())
 	return append(in("DEFAULT", "transport_url", fmt.Sprintf("rabbit://%s:%s@%s:5672/",
 		s.ActingUser(brokerUser), s.secrets.inURL("rabbitmq"), s.nearest())), queues...)
 }
@@ -128,7 +130,7 @@ func (s *site) tokens(user string) []setting {
 	const section = "keystone_authtoken"
 	return slices.Concat(s.login(section, user), unset(in(section, "http_connect_timeout", tokenTimeout)),
 		in(section, "region_name", s.Region, "interface", "internal", "www_authenticate_uri", s.outer(keystonePort)+"/v3",
-			"memcached_servers", s.cache(), "service_token_roles_required", "true"))
+			"memcached_servers", s.cache(), "service_token_roles_required", "true"), s.encryptCachedTokens("token.cache"))
 }
 
 // outer is the URL of a service for users.

@@ -198,7 +198,12 @@ type Prerequisites struct {
 
 // Prerequisites returns those of a controller.
 func (c *Cloud) Prerequisites(secrets Secrets) Prerequisites {
-	return c.listPrerequisites(secrets, func(service string) bool { return service != "nova" || c.Hyperconverged }, c.Hyperconverged)
+	reaches := func(service string) bool { return service != "nova" || c.Hyperconverged }
+	p := c.listPrerequisites(secrets, reaches, c.Hyperconverged)
+	if c.InternalTLS && !c.Passive { // without it, Galera silently transfers its state in the clear
+		p.Packages["stunnel4"] = "/usr/bin/stunnel"
+	}
+	return p
 }
 
 // listPrerequisites returns those of a node that reaches the data of some services.

@@ -167,5 +167,6 @@ func swiftProxy(s *site) []File {
 		in("keystone_authtoken", "delay_auth_decision", "true", "include_service_catalog", "false"),
 		// The services share their cache of validated tokens, and Heat and Nova need the catalog in it.
 		// Signed entries have keys of their own.
-		in("keystone_authtoken", "memcache_security_strategy", "MAC", "memcache_secret_key", s.secrets.inFile("swift.cache")))}
+		in("keystone_authtoken", "memcache_security_strategy", "MAC", "memcache_secret_key", s.secrets.inFile("swift.cache")),
+		s.encryptCachedTokens("swift.cache"))}
 }

@@ -134,11 +134,13 @@ func (p *controlPlane) lostImages(t *testing.T) (lost, all int) {
 }
 
 // brokerClient begins a script that uses a durable queue, with Glance's login and queue type.
-const brokerClient = `import re, kombu
+const brokerClient = `import re, ssl, kombu
 config = open("/etc/glance/glance-api.conf").read()
 url = re.search(r"^transport_url = rabbit(.*)", config, re.M)[1]
 kind = {"true": "quorum", "false": "classic"}[re.search(r"^rabbit_quorum_queue = (.*)", config, re.M)[1]]
-channel = kombu.Connection("amqp" + url, transport_options={"confirm_publish": True}).channel()
+ca = re.search(r"^ssl_ca_file = (/.*)", config, re.M)
+tls = ca and {"ca_certs": ca[1], "cert_reqs": ssl.CERT_REQUIRED}
+channel = kombu.Connection("amqp" + url, ssl=tls, transport_options={"confirm_publish": True}).channel()
 queue = kombu.Queue("orders", queue_arguments={"x-queue-type": kind})(channel)
 queue.declare()
 `

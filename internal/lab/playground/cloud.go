@@ -46,7 +46,7 @@ type cloud struct {
 	TLS         string
 	Admin       string // password
 
-	Passive, OVN, Ceph bool
+	Passive, OVN, Ceph, Insecure bool
 
 	computes  int            // how many of the nodes only run instances
 	authority *x509.CertPool // of a cloud with TLS, once it is applied
@@ -58,6 +58,7 @@ func newCloud(o Options) *cloud {
 		services += " placement neutron nova cinder"
 	}
 	return &cloud{facts: factsOf(o), VIP: CloudAddress(), Public: PublicCloudAddress(), TLS: o.TLS, OVN: o.OVN, Ceph: o.Ceph, Admin: rand.Text(), Passive: o.DatabaseDisk != "", computes: o.Computes,
+		Insecure: o.Insecure,
 		Services: strings.Fields(strings.ReplaceAll(cmp.Or(o.Services, services), ",", " "))}
 }
 
@@ -109,6 +110,7 @@ func (c *cloud) packages() ([]string, error) {
 	if len(problems) > 0 {
 		return nil, errors.New(problems[0].String())
 	}
+	described.ChooseInternalTLS(true)
 	out := append(described.Packages(), "systemd", "resource-agents")
 	if c.Has("nova") {
 		out = append(out, "nova-compute-qemu")

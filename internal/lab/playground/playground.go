@@ -45,6 +45,7 @@ type Options struct {
 	Full     bool   // ScenarioOpenStack has compute, networks and volumes, too
 	Services string // of ScenarioOpenStack, as in a cloud description; "" for Keystone and Glance, or what Full implies
 	TLS      string // of ScenarioOpenStack: "public" or "all", which adds a public address; "" for none
+	Insecure bool   // of ScenarioOpenStack: without internal TLS
 	OVN      bool   // of ScenarioOpenStack with Neutron: OVN replaces its agents
 	Computes int    // of ScenarioOpenStack with Nova: the last so many nodes are compute nodes; 0: the controllers run the instances
 	Ceph     bool   // ScenarioOpenStack keeps images, volumes and the disks of instances in Ceph, on a host of its own

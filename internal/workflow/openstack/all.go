@@ -74,6 +74,10 @@ func (dep *Deployer) PlanAll(ctx context.Context, file string, o Options) error 
 	if s.pruned != nil {
 		dep.Infof("these resources would be stopped and removed: %s", strings.Join(s.pruned.RetainedResources(), ", "))
 	}
+	if s.convertsToTLS() {
+		dep.Warn("turning on internal_tls would stop all APIs, the databases and the message broker on all nodes at once",
+			"apply the change in a maintenance window")
+	}
 	if s.switchesQueues() {
 		dep.Warn(fmt.Sprintf("changing reply_queues would stop these resources on all nodes at once: %s", strings.Join(s.listRunningBrokerClients(), ", ")),
 			"apply the change in a maintenance window")
@@ -125,7 +129,7 @@ func (dep *Deployer) applyCloud(ctx context.Context, s *site, nodes []string, fi
 		return err
 	}
 	result, err := dep.applyControllers(ctx, s, nodes, dep.newRequest(ops.DeployApply, file, o))
-	if err != nil && dep.openPending(s, stoppedResources).exists() {
+	if err != nil && (s.conversion.Begun || dep.openPending(s, stoppedResources).exists()) {
 		return failure.From(err).WithOutcome("services stay stopped until you repeat this command on this node")
 	} else if err != nil {
 		return err
@@ -151,7 +155,13 @@ func (dep *Deployer) applyControllers(ctx context.Context, s *site, nodes []stri
 	if err != nil {
 		return result, err
 	}
+	if err := dep.beginConversion(ctx, s); err != nil {
+		return result, err
+	}
 	if result, err = dep.runTask(ctx, nodes, q); err != nil {
+		return result, err
+	}
+	if err := dep.finishConversion(ctx, s); err != nil {
 		return result, err
 	}
 	if err := dep.updateCluster(ctx, s, resume); err != nil {

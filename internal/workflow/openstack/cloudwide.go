@@ -28,6 +28,8 @@ func (s *site) listRunningBrokerClients() []string {
 // A host that kept its local disks would rebuild an evacuated instance from its image.
 func (dep *Deployer) findCloudWideChange(s *site) string {
 	switch {
+	case s.convertsToTLS():
+		return "internal_tls"
 	case s.switchesQueues() || dep.openPending(s, stoppedResources).exists():
 		return "reply_queues"
 	case s.movesDisks && s.root != nil && s.runs(blueprint.ComputeResource):
@@ -47,7 +49,7 @@ func (dep *Deployer) checkCloudWideChange(s *site, controllers int, o Options) e
 		return failure.Newf(failure.Unsafe, "%s must change on all compute hosts, but the description omits %s; nothing was changed", key, strings.Join(s.omittedHosts, ", ")).
 			WithRemedy("list them again, or remove them with --prune")
 	}
-	return nil
+	return dep.checkConversion(s)
 }
 
 // checkImage rejects such a change in an image, which no cluster coordinates with the other nodes.

@@ -171,6 +171,9 @@ func (dep *Deployer) Setup(ctx context.Context, file string, o Options) error {
 	case s.isChangingPasswords() && s.runs(s.cloud.Resource("keystone")): // its steps would revoke passwords in use
 		return failure.Newf(failure.Unsafe, "a password change is unfinished; nothing was changed").
 			WithRemedy("finish it with %s", changePasswordsCommand)
+	case s.convertsToTLS():
+		return failure.Newf(failure.Unsafe, "the change to internal TLS is not complete").
+			WithRemedy("run \"mainstay openstack apply --all %s\"", file)
 	case len(s.secrets.Seed) == 0 || intent.Resource(s.root, "vip") == nil:
 		return failure.Newf(failure.NotConfigured, "the OpenStack resources are not configured in the cluster yet").
 			WithRemedy("run \"mainstay openstack apply --all %s\"", file)

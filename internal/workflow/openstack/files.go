@@ -164,7 +164,13 @@ func (s *site) checkFiles(ctx context.Context, o Options) error {
 	if balancer < 0 || !slices.ContainsFunc(s.files, func(f cloudFile) bool { return f.changes() && strings.HasPrefix(f.Path, "/etc/haproxy/") }) {
 		return nil
 	}
-	return validateHAProxy(ctx, s.files[balancer], s.secrets.Certificates)
+	certificates := map[string]string{}
+	for _, f := range s.files {
+		if strings.HasSuffix(f.Path, ".pem") {
+			certificates[f.Path] = f.want
+		}
+	}
+	return validateHAProxy(ctx, s.files[balancer], certificates)
 }
 
 // writeFiles writes the files that differ, and reloads what can be reloaded.
@@ -330,7 +336,7 @@ func validateHAProxy(ctx context.Context, f cloudFile, certificates map[string]s
 	defer os.RemoveAll(dir)
 	config := f.want
 	for path, text := range certificates { // they are not installed yet
-		copied := filepath.Join(dir, filepath.Base(path))
+		copied := filepath.Join(dir, strings.ReplaceAll(path, "/", "_"))
 		if err := os.WriteFile(copied, []byte(text), 0o600); err != nil {
 			return fmt.Errorf("validate %s: %w", f.path, err)
 		}

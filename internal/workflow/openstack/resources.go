@@ -75,6 +75,9 @@ func (dep *Deployer) validateResources(s *site, o Options) error {
 	if err := ch.Review("generated resources", change.ReviewOptions{}, dep.Progress); err != nil || o.Force {
 		return err
 	}
+	if s.convertsToTLS() { // the resources stop first
+		return nil
+	}
 	before := dep.countRestarts(s.root)
 	for id, n := range dep.countRestarts(after) {
 		if n > 1 && n > before[id] {

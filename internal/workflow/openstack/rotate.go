@@ -56,6 +56,7 @@ func (dep *Deployer) RenewCertificates(ctx context.Context) error {
 		return adviseSync(err)
 	}
 	switch {
+	case keys.HasMemberCertificates():
 	case len(settings.Names) == 0:
 		return failure.Newf(failure.NotConfigured, "the cloud does not use TLS").WithRemedy("set the key \"tls\" in its description")
 	case len(settings.Names) == 1 && settings.Certificate != "":

@@ -138,6 +138,9 @@ func (dep *Deployer) ownPasswords(c *blueprint.Cloud) (map[string]string, error)
 
 // resolveSettings completes the description with the cloud's defaults and the operator's certificate.
 func (dep *Deployer) resolveSettings(s *site, o Options) error {
+	if err := dep.resolveInternalTLS(s, o); err != nil {
+		return err
+	}
 	stored, err := s.keys.Settings()
 	if err != nil {
 		return adviseSync(err)

@@ -73,6 +73,7 @@ type site struct {
 	machine                  blueprint.Machine
 	keys                     cloudkeys.Node
 	settings, previous       cloudkeys.Settings
+	conversion               cloudkeys.Conversion
 	addedHosts, omittedHosts []string // compute hosts in which the description differs from the cluster
 
 	releases   []blueprint.Release // of the installed packages, oldest first
@@ -168,7 +169,7 @@ func (dep *Deployer) loadSite(ctx context.Context, file string, o Options, draw 
 	if s.secrets.Seed, err = dep.loadSeed(ctx, s, o, draw); err != nil {
 		return nil, err
 	}
-	if s.secrets.Certificates, err = s.keys.Certificates(s.secrets.Seed, s.settings); err != nil {
+	if err := s.loadCertificates(); err != nil {
 		return nil, err
 	}
 	if err := dep.resolveStorage(s, file); err != nil {

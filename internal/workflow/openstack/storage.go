@@ -22,6 +22,7 @@ import (
 	"mainstay/internal/adapter/cloudkeys"
 	"mainstay/internal/adapter/ssh"
 	"mainstay/internal/api/failure"
+	"mainstay/internal/host/hostfs"
 	"mainstay/internal/text/bounded"
 	"mainstay/internal/text/words"
 )
@@ -116,6 +117,9 @@ func countRows(ctx context.Context, q blueprint.Inventory) (int, error) {
 	defer cancel()
 	var stderr bytes.Buffer
 	c := exec.CommandContext(ctx, "mariadb", "--no-defaults", "--protocol=tcp", "--host="+q.Host, "--user="+q.Database, "--skip-column-names", q.Database)
+	if hostfs.Exists(blueprint.InternalAuthority) {
+		c.Args = append(c.Args, "--ssl-ca="+blueprint.InternalAuthority, "--ssl-verify-server-cert")
+	}
 	c.Env, c.Stdin, c.Stderr, c.WaitDelay = append(os.Environ(), "MYSQL_PWD="+q.Password), strings.NewReader(q.SQL), &stderr, time.Second
 	out, err := c.Output()
 	if err != nil {
