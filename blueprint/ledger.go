@@ -232,7 +232,7 @@ func (r *Revision) compareValues(unrecorded bool) {
 			r.Replaced = append(r.Replaced, r.describe(name, have[name]))
 		case len(written) > 0 || unrecorded && differsFromFirstRelease(name, have[name]):
 			r.Edited = append(r.Edited, r.describe(name, have[name]))
-		case name != wholeText && (unrecorded || len(r.before.Written) > 0):
+		case name != wholeText && (unrecorded || len(r.before.Written) > 0 || strings.Contains(name, bridgeMappings)):
 			r.Replaced = append(r.Replaced, r.describe(name, have[name]))
 		}
 	}

@@ -197,10 +197,10 @@ func omitAllowedFlatNetworks(f *ini, settings []setting) []setting {
 // dropPlaceholderMapping removes Debian's example from an agent's file that has never been configured.
 // The agent exits if a mapped bridge does not exist.
 func dropPlaceholderMapping(f *ini, custom []Custom) {
-	address, _ := f.get("ovs", "local_ip")
+	_, configured := f.get("agent", "l2_population")
 	mappings, _ := f.get("ovs", bridgeMappings)
 	described := slices.ContainsFunc(custom, func(c Custom) bool { return c.Key == bridgeMappings })
-	if described && mappings == "external:br-ex" && (address == "" || address == "127.0.0.1") {
+	if described && mappings == "external:br-ex" && !configured {
 		f.drop("ovs", bridgeMappings)
 	}
 }

@@ -96,12 +96,9 @@ plan_releases() {
   done
 }
 
-bring_up() {
-  if [ -e "/sys/class/net/$device" ] && [ "$(find_bridge "$device")" = "$bridge" ]; then
-    ip link set dev "$device" up
-    if needs_mtu; then ip link set dev "$device" mtu "$mtu"; fi
-  fi
-}
+is_connected() { [ -e "/sys/class/net/$device" ] && [ "$(find_bridge "$device")" = "$bridge" ]; }
+bring_up() { if is_connected; then ip link set dev "$device" up; fi; }
+raise_mtu() { if is_connected && needs_mtu; then ip link set dev "$device" mtu "$mtu"; fi; }
 
 # At boot, one missing interface must not keep the others down.
 [ "$mode" = check ] || for_each_network bring_up
@@ -127,3 +124,4 @@ if [ -n "$owned$mapped" ]; then
 fi
 [ -z "$changes" ] || vsctl $changes
 for_each_network bring_up
+for_each_network raise_mtu
