@@ -2,7 +2,7 @@
 # Nodes share this machine's kernel, which may have no Open vSwitch.
 {{- if not .OVN}}
 agent=/etc/neutron/plugins/ml2/openvswitch_agent.ini
-sed -i 's/^bridge_mappings.*/bridge_mappings = external:br-outside\ndatapath_type = netdev/; s/^firewall_driver.*/firewall_driver = noop/' $agent
+sed -i 's/^bridge_mappings.*/&\ndatapath_type = netdev/; s/^firewall_driver.*/firewall_driver = noop/' $agent
 {{- end}}
 # The userspace datapath tunnels only from an address on one of its own bridges. That bridge needs an
 # interface to itself, so a kernel VXLAN device between the nodes serves as a third network card.
@@ -25,10 +25,8 @@ ovs-vsctl --may-exist add-br br-phy -- --may-exist add-port br-phy tenant0 \
 ip address replace "$address/24" dev br-phy
 ip link set br-phy up
 ip link set outside0 arp off up
-ovs-vsctl --may-exist add-br br-outside -- --may-exist add-port br-outside outside0 -- set bridge br-outside datapath_type=netdev
-{{- if .OVN}}
-ovs-vsctl set Open_vSwitch . external_ids:ovn-bridge-datapath-type=netdev external_ids:ovn-bridge-mappings=external:br-outside
-{{- end}}
+# The bridges of provider networks follow this setting, also without OVN.
+ovs-vsctl set Open_vSwitch . external_ids:ovn-bridge-datapath-type=netdev
 SCRIPT
 chmod +x /usr/local/sbin/playground-tunnels
 {{- if .OVN}}
