@@ -44,10 +44,11 @@ func describeServer(names []string) x509.Certificate {
 }
 
 // describeMember returns the template for a server that is also a client of its peers. Galera's
-// state transfer identifies the joining server by its common name.
+// state transfer identifies the joining server by its common name, and Erlang looks for a node's
+// address among the DNS names.
 func describeMember(addresses []string) x509.Certificate {
 	template := describeServer(addresses)
-	template.Subject.CommonName = addresses[0]
+	template.Subject.CommonName, template.DNSNames = addresses[0], addresses
 	template.ExtKeyUsage = append(template.ExtKeyUsage, x509.ExtKeyUsageClientAuth)
 	return template
 }
@@ -66,13 +67,13 @@ func (a *authority) issue(template x509.Certificate, generation int, now time.Ti
 	return issued.CertificatePEM + issued.KeyPEM, nil
 }
 
-// listCertifiedNames returns the names in a certificate of this CA, even in an expired one.
-func (a *authority) listCertifiedNames(text string) []string {
+// listCertifiedAddresses returns the addresses in a member's certificate of this CA, even if it has expired.
+func (a *authority) listCertifiedAddresses(text string) []string {
 	leaf, err := parseLeaf(text)
 	if err != nil || leaf.CheckSignatureFrom(a.Certificate) != nil {
 		return nil
 	}
-	return listNames(leaf)
+	return leaf.DNSNames
 }
 
 // isCurrent reports whether text is a certificate of this CA that needs no renewal.

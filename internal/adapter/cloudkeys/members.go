@@ -34,7 +34,7 @@ func (n Node) MemberCertificates(seed []byte, s Settings, files map[string][]str
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return nil, err
 		}
-		if out[file] = string(have); !slices.Equal(ca.listCertifiedNames(out[file]), addresses) {
+		if out[file] = string(have); !slices.Equal(ca.listCertifiedAddresses(out[file]), addresses) {
 			if out[file], err = ca.issue(describeMember(addresses), s.Generation, n.Now); err != nil {
 				return nil, err
 			}
@@ -96,7 +96,7 @@ func (n Node) reissueIfDue(path string) (string, error) {
 	if err != nil || ca.isCurrent(string(have), nil, settings.Generation, n.Now) {
 		return "", err
 	}
-	addresses := ca.listCertifiedNames(string(have))
+	addresses := ca.listCertifiedAddresses(string(have))
 	if len(addresses) == 0 {
 		return "", errors.New("it is not a certificate of the cloud's CA; run \"mainstay openstack apply --all\"")
 	}
