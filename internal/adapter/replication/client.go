@@ -2,11 +2,13 @@ package replication
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"io"
 	"net"
 	"os/exec"
 	"os/user"
+	"strings"
 	"time"
 
 	"mainstay/internal/pure/workload"
@@ -56,9 +58,22 @@ func dial(ctx context.Context, s replicacheck.Server, host string) (net.Conn, er
 
 // greetBroker returns the header and the method of the broker's first AMQP frame.
 func greetBroker(ctx context.Context, s replicacheck.Server, host, greeting string) (string, error) {
+	const tlsAlert = "\x15\x03"
+	reply, err := sendGreeting(ctx, s, host, greeting, nil)
+	if strings.HasPrefix(reply, tlsAlert) {
+		// The probe sends no credentials, so it need not know the broker's CA.
+		return sendGreeting(ctx, s, host, greeting, &tls.Config{InsecureSkipVerify: true})
+	}
+	return reply, err
+}
+
+func sendGreeting(ctx context.Context, s replicacheck.Server, host, greeting string, c *tls.Config) (string, error) {
 	conn, err := dial(ctx, s, host)
 	if err != nil {
 		return "", err
+	}
+	if c != nil {
+		conn = tls.Client(conn, c)
 	}
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { conn.Close() })()
