@@ -1,6 +1,9 @@
 package blueprint
 
-import "strconv"
+import (
+	"slices"
+	"strconv"
+)
 
 // spice is the service that adds SPICE consoles. The noVNC proxy keeps running, because an
 // instance gets a SPICE display only at its next hard reboot.
@@ -27,4 +30,21 @@ func (s *site) spiceSettings() []setting {
 	}
 	return in("spice", "enabled", "true", "html5proxy_host", s.listens(), "html5proxy_port", strconv.Itoa(spicePort),
 		"html5proxy_base_url", s.outer(spicePort)+"/spice_auto.html", "server_listen", "$my_ip", "server_proxyclient_address", "$my_ip")
+}
+
+// Debian's package of the consoles runs a proxy for serial consoles, which the cluster does not manage.
+const (
+	serialProxy = "nova-serialproxy"
+	serialPort  = 6083
+)
+
+// restartPackagedProxies returns the command that makes the proxies outside the cluster read their
+// settings. The package has started them on all addresses. The unused SPICE proxy then exits.
+func (c *Cloud) restartPackagedProxies() []string {
+	const script = `for unit; do ! systemctl --quiet is-active "$unit" || systemctl --no-block restart "$unit"; done`
+	command := []string{"sh", "-ec", script, "sh", serialProxy}
+	if !c.Has(spice) && !slices.Contains(c.Retained, spice) {
+		command = append(command, spiceService().daemons[0].Units...)
+	}
+	return command
 }

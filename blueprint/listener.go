@@ -27,6 +27,7 @@ type binding int
 
 const (
 	onService    binding = iota // the topology's listenAddress, on controllers
+	onController                // the own address of each controller
 	onInternal                  // the internal virtual address
 	onPublic                    // the public virtual address
 	onHypervisor                // the own address of each host that runs instances
@@ -127,6 +128,8 @@ func (s *site) resolve(b binding) (netip.Addr, bool) {
 	switch b {
 	case onHypervisor:
 		return s.node.Address, isCompute || s.Hyperconverged
+	case onController:
+		return s.node.Address, !isCompute
 	case onInternal:
 		return s.Address.Addr(), !isCompute
 	case onPublic:
@@ -142,6 +145,9 @@ func (s *site) listenerFile(units []string) BundleFile {
 	policy := exposure.Policy{Units: slices.Clone(units)}
 	if _, runsInstances := s.resolve(onHypervisor); runsInstances {
 		policy.Units = append(policy.Units, "libvirtd")
+	}
+	if s.Has("nova") && !s.Has(spice) { // see restartPackagedProxies
+		policy.Units = append(policy.Units, spiceService().daemons[0].Units...)
 	}
 	for _, component := range s.Components() {
 		for _, l := range component.Listeners {

@@ -41,3 +41,17 @@ func TestListenersMatchTheLoadBalancer(t *testing.T) {
 		}
 	}
 }
+
+func TestInternalServicesAreBound(t *testing.T) {
+	files := renderFiles(mustParse(t, Example))
+	for path, pattern := range map[string]string{
+		"/etc/mysql/mariadb.conf.d/90-openstack.cnf":   `gmcast.listen_addr=\w+://10.0.0.11:4567`,
+		"/etc/rabbitmq/rabbitmq.conf":                  `distribution.listener.interface = 10.0.0.11`,
+		UnitOverrides + "epmd.socket.d/openstack.conf": `ListenStream=\n.*\nListenStream=10.0.0.11:4369`,
+		novaConf: `serialproxy_host = 10.0.0.11`,
+	} {
+		if !regexp.MustCompile(pattern).MatchString(files[path]) {
+			t.Errorf("%s lacks %s", path, pattern)
+		}
+	}
+}

@@ -43,6 +43,7 @@ func novaService() service {
 	console.Aliases, console.packages = []string{"nova-novnc", "nova-vnc"}, []string{"nova-consoleproxy"}
 	return service{name: "nova", needs: []string{"placement", "glance", "neutron"}, databases: []string{"nova", "nova_api", "nova_cell0"}, kind: "compute", path: "/v2.1",
 		credentials: usualCredentials("nova", novaConf),
+		listeners:   occasionally(listenOn(onController, exposure.Owner{Unit: serialProxy}, serialPort)),
 		daemons:     []Daemon{api, metadata, conductor, scheduler, console}, files: nova, steps: novaSteps, constraints: novaConstraints}
 }
 
@@ -72,10 +73,12 @@ func nova(s *site) []File {
 		in("neutron", "service_metadata_proxy", "true", "metadata_proxy_shared_secret", s.secrets.inFile("metadata")),
 		s.shared(),
 		in("vnc", "novncproxy_host", s.listens(), "novncproxy_port", fmt.Sprint(vncPort)),
+		unset(in("serial_console", "serialproxy_host", s.node.Address.String())),
 		in("scheduler", "discover_hosts_in_cells_interval", "300"), s.processes("scheduler", "workers"), s.processes("conductor", "workers"),
 		// By default, Nova responds to a database failure with an empty instance list.
 		unset(in("api", "list_records_by_skipping_down_cells", "false")),
 		in("oslo_middleware", "enable_proxy_headers_parsing", "true"))
+	f.Finally = s.restartPackagedProxies()
 	if s.Hyperconverged {
 		f.Reads = []string{ComputeResource}
 	}

@@ -1,0 +1,82 @@
+//go:build e2e && openstack
+
+package e2e
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"mainstay/internal/lab/playground"
+)
+
+const changePasswords = "mainstay openstack apply --all --change-passwords /root/cloud.conf"
+
+// editPasswords gives passwords a new value on all nodes.
+func (p *controlPlane) editPasswords(t *testing.T, value string, names ...string) {
+	t.Helper()
+	for _, node := range p.Nodes() {
+		for _, name := range names {
+			p.sh(t, node, "touch %[1]s; sed -i '/^%[2]s:/d' %[1]s; echo '%[2]s: %[3]s' >>%[1]s", "/root/passwords", name, value)
+		}
+	}
+}
+
+// trickyPassword has characters that URLs and oslo.config must escape.
+const trickyPassword = "new$pass%40@:/word"
+
+func (p *controlPlane) checkOldAccountsGone(t *testing.T) {
+	t.Helper()
+	got := p.operate(t, "node1", `rabbitmqctl list_users; cibadmin --query --scope resources
+mariadb -e 'select name from keystone.local_user; select user, priv from mysql.global_priv where host = "%"'`)
+	if strings.Contains(got, "-mainstay-temporary") || strings.Contains(got, "auth_or") {
+		t.Errorf("a temporary user or an old password remains:\n%s", got)
+	}
+	if got := p.operate(t, "node1", "mainstay openstack plan --all /root/cloud.conf"); !strings.Contains(got, "already match") {
+		t.Errorf("plan after the change:\n%s", got)
+	}
+}
+
+// TestCloudPasswords interrupts a change of passwords, and finishes it on another node. No request may fail.
+func TestCloudPasswords(t *testing.T) {
+	p := raise(t, playground.Options{TLS: "all"})
+	p.lossless = true
+	p.measureAll(t, []trouble{{"password change", func(t *testing.T, p *controlPlane) {
+		p.editPasswords(t, trickyPassword, "keystone.database", "glance.database", "glance", "rabbitmq")
+		p.operate(t, "node1", changePasswords+` & pid=$!
+until grep -q mainstay-temporary /etc/glance/glance-api.conf; do kill -0 $pid; sleep 0.2; done; kill -KILL $pid`)
+		if got := p.operate(t, "node1", "! mainstay openstack setup /root/cloud.conf"); !strings.Contains(got, "unfinished") {
+			t.Errorf("setup during the change:\n%s", got)
+		}
+		p.operate(t, "node2", "cat >/root/cloud.conf <<END\n"+p.sh(t, "node1", "cat /root/cloud.conf")+"\nEND")
+		p.operate(t, "node2", changePasswords)
+		p.checkOldAccountsGone(t)
+		p.post(t)
+	}}})
+}
+
+// TestNovaPasswords changes the passwords on which Nova's cells, compute hosts and evacuation depend.
+func TestNovaPasswords(t *testing.T) {
+	p := openAnyCloud(t, playground.Options{Full: true, TLS: "public"})
+	// Earlier releases stored the URLs themselves.
+	p.operate(t, "node1", `option() { sed -n "s/^$1 *= *//p" /etc/nova/nova.conf; }
+echo "update cell_mappings set transport_url = '$(option transport_url)',
+  database_connection = '$(option connection | grep -v nova_api)' where name = 'cell1'" | mariadb nova_api`)
+	p.editPasswords(t, trickyPassword+"2", "nova.database", "placement.database", "nova", "placement", "rabbitmq", "admin")
+	p.operate(t, "node1", changePasswords)
+	if _, err := p.Cloud().Token(p.ctx); err == nil {
+		t.Error("the old admin password still works")
+	}
+	p.editPasswords(t, p.Cloud().Password(), "admin")
+	p.operate(t, "node1", changePasswords)
+	p.checkOldAccountsGone(t)
+	// The API reads a hypervisor from the cell's database, and asks for its uptime through the cell's broker.
+	p.operate(t, "node1", `. /etc/mainstay/openrc; /usr/bin/python3 -c 'import openstack
+nova = openstack.connect().compute
+hosts = nova.get("/os-hypervisors", microversion="2.1").json()["hypervisors"]
+assert hosts
+for host in hosts:
+    reply = nova.get("/os-hypervisors/%s/uptime" % host["id"], microversion="2.1")
+    assert reply.status_code in (200, 501), reply.text'`)
+	p.cluster(t, 3*time.Minute, "the cloud to be whole", p.CloudWhole)
+}
