@@ -5,7 +5,10 @@ import (
 	"mainstay/ops"
 )
 
-const unexpectedListener = Check(inspection.UnexpectedListener)
+const (
+	unexpectedListener = Check(inspection.UnexpectedListener)
+	gatewayUnmapped    = Check(inspection.GatewayUnmapped)
+)
 
 func listHostWarnings() []record {
 	return []record{
@@ -16,6 +19,8 @@ func listHostWarnings() []record {
 		{Check(ops.HostPCS), ":NODE", "After a migration, the installed pcs fails on a sample configuration."},
 		{Check(ops.HostPriority), ":NODE", "The kernel refuses the daemon real-time priority. This is not " +
 			"reported in containers."},
+		{gatewayUnmapped, ":NODE", "An OVN gateway chassis has no mapping to a " +
+			"[provider network](openstack-settings.md#connect-a-provider-network), or a mapped bridge is missing."},
 		{unexpectedListener, ":NODE:ADDRESS:PORT", "A service of a generated OpenStack cloud has an " +
 			"[unexpected listener](openstack-reference.md#ports)."},
 	}
@@ -39,4 +44,9 @@ func (d *diagnosis) checkHost(f *ops.NodeFacts) {
 func (d *diagnosis) reportListener(node string, p ops.ResourceProblem) {
 	d.report(unexpectedListener, node+":"+p.Name, node+": "+p.Detail,
 		"An internal service may be reachable from the public network.", p.Fix+". Then "+repeatChecks+".")
+}
+
+func (d *diagnosis) reportGateway(node string, p ops.ResourceProblem) {
+	d.report(gatewayUnmapped, node, node+": "+p.Detail,
+		"Routers cannot reach the external network through this node.", p.Fix+". Then "+repeatChecks+".")
 }

@@ -161,6 +161,10 @@ func (d *diagnosis) checkResourceNeeds(f *ops.NodeFacts) {
 			d.reportListener(f.Node, p)
 			continue
 		}
+		if Check(p.Kind) == gatewayUnmapped {
+			d.reportGateway(f.Node, p)
+			continue
+		}
 		if p.Kind == ops.UnitDependency || p.Kind == ops.UnitActive || p.Kind == ops.UnitUnverified {
 			d.reportUnitProblem(f.Node, p)
 			continue

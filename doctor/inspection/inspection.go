@@ -71,14 +71,18 @@ type Response struct {
 
 	// Listeners is apart from Units, because a patch takes an unknown kind of problem there for one that prevents a start.
 	Listeners []ops.ResourceProblem `json:",omitempty"`
+	Gateway   []ops.ResourceProblem `json:",omitempty"` // likewise
 }
 
 // UnexpectedListener is the kind of Response.Listeners. Such a problem names no resources.
 const UnexpectedListener ops.ResourceProblemKind = "unexpected-listener"
 
+// GatewayUnmapped is the kind of Response.Gateway. Such a problem names no resources.
+const GatewayUnmapped ops.ResourceProblemKind = "gateway-unmapped"
+
 // ListHostProblems returns the problems that belong to no subject.
 func (r Response) ListHostProblems() []ops.ResourceProblem {
-	return slices.Concat(r.Units, r.Listeners)
+	return slices.Concat(r.Units, r.Listeners, r.Gateway)
 }
 
 // Memory saves repeating costly work while its inputs are unchanged.

@@ -56,9 +56,11 @@ type round struct {
 func Inspect(request inspection.Request) inspection.Response {
 	units := make(chan []ops.ResourceProblem, 1)
 	go func() { units <- checkClaims(request.Claims) }()
+	gateway := make(chan []ops.ResourceProblem, 1)
+	go func() { gateway <- checkGateway() }()
 	response := newRound(request, "/", defaultLimits()).run()
 	response.Listeners = checkExposure(exposure.PolicyFile)
-	response.Units = <-units
+	response.Units, response.Gateway = <-units, <-gateway
 	return response
 }
 
