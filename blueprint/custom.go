@@ -73,7 +73,7 @@ func findConfigDirectory(path string) configDirectory {
 	case name == "mysql" || name == "rabbitmq":
 		return configDirectory{prefix, name, ""}
 	case name == "openstack-dashboard":
-		return configDirectory{prefix, "horizon", "horizon"}
+		return configDirectory{prefix, "www-data", "horizon"}
 	case slices.Contains(ServiceNames(), name):
 		return configDirectory{prefix, name, name}
 	}
@@ -150,11 +150,13 @@ func (f File) checkCustom() error {
 	for _, c := range f.custom {
 		switch {
 		case (c.Key == "") != (f.custom[0].Key == ""):
-			return errors.New("the description has both the whole file and settings in it\n  remedy: delete one of them")
+			return errors.New("the description has both the whole file and settings in it\n" +
+				"  remedy: delete one of them")
 		case c.Key != "" && f.between == "":
 			return errors.New("the file is not edited by key\n  remedy: delete its section \"settings\"")
 		case c.Key == "" && (f.Obsolete || f.Text("#\n") != "#\n"):
-			return errors.New("the file is generated, and cannot be replaced\n  remedy: use a section \"settings\", or another file")
+			return errors.New("the file is generated, and cannot be replaced\n" +
+				"  remedy: use a section \"settings\", or another file")
 		}
 	}
 	return nil

@@ -101,7 +101,8 @@ func (r *reader) readScopedSections(sections []scopedSection) {
 	for _, s := range sections {
 		for _, name := range s.scope {
 			if !slices.Contains(hosts, name) {
-				r.fail(s.line, s.kind, "use controllers, computes or the name of a listed node", "unknown host %q", name)
+				r.fail(s.line, s.kind, "use controllers, computes or the name of a listed node",
+					"unknown host %q", name)
 			}
 		}
 		switch s.kind {
@@ -136,7 +137,8 @@ func (r *reader) readCustomSettings(s scopedSection) {
 			r.fail(l.number, s.kind, "use [SECTION], KEY = VALUE, or KEY < FILE for a secret", "cannot parse this line")
 			continue
 		}
-		c := customization{scope: s.scope, Custom: Custom{Path: s.subject, Section: section, Key: match[1], Value: match[3]}}
+		c := customization{scope: s.scope,
+			Custom: Custom{Path: s.subject, Section: section, Key: match[1], Value: match[3]}}
 		if match[2] == "<" {
 			c.source, c.Value, c.Secret = r.readSource(l.number, c.Key, unquote(c.Value)), "", true
 		}
@@ -165,7 +167,8 @@ func (r *reader) readCustomFiles(s scopedSection) {
 		}
 		r.checkTarget(l.number, s.kind, target)
 		r.cloud.customizations = append(r.cloud.customizations, customization{scope: s.scope,
-			source: r.readSource(l.number, s.kind, words[0]), Custom: Custom{Path: target, Group: strings.Join(words[1:], "")}})
+			source: r.readSource(l.number, s.kind, words[0]),
+			Custom: Custom{Path: target, Group: strings.Join(words[1:], "")}})
 	}
 }
 
@@ -181,7 +184,8 @@ func (r *reader) checkTarget(line int, key, target string) {
 	case !strings.HasPrefix(target, "/etc/") || path.Clean(target) != target || strings.ContainsAny(target, " \t"):
 		r.fail(line, key, "name a file below /etc, such as /etc/nova/nova.conf", "invalid path %q", target)
 	case service != "" && !r.cloud.Has(service):
-		r.fail(line, key, "delete it, or add the service", "%s belongs to %s, which the cloud does not have", target, service)
+		r.fail(line, key, "delete it, or add the service",
+			"%s belongs to %s, which the cloud does not have", target, service)
 	case key == "settings" && slices.Contains([]string{".yaml", ".yml", ".json", ".py", ".xml"}, path.Ext(target)):
 		r.fail(line, key, `supply the whole file in a section "files"`, "%s is not an INI file", target)
 	}

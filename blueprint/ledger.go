@@ -180,7 +180,8 @@ func (r *Revision) adoptCustom(have map[string]string) (settings []setting) {
 }
 
 func (u undo) applyTo(f *ini, between string) {
-	s := setting{section: u.Section, key: u.Key, item: u.Item, value: *cmp.Or(u.Previous, new("")), gone: u.Previous == nil}
+	s := setting{section: u.Section, key: u.Key, item: u.Item,
+		value: *cmp.Or(u.Previous, new("")), gone: u.Previous == nil}
 	s.value = strings.ReplaceAll(s.value, "\n", f.end+"  ") // continuation lines
 	f.apply(between, []setting{s})
 	if list, _ := f.get(u.Section, u.Key); u.Item != "" && list == "" && u.Key != flatNetworks {

@@ -157,7 +157,8 @@ func TestEditsByHand(t *testing.T) {
 		h.edit(serverCnf, "suspect_timeout=PT1S", "suspect_timeout = PT3S;gcache.size=2G")
 		h.edit(serverCnf, "= rsync", "= mariabackup")
 		all, err := h.revise(ovn)
-		want := []string{"[mysqld] wsrep_provider_options evs.suspect_timeout = PT3S", "[mysqld] wsrep_sst_method = mariabackup"}
+		want := []string{"[mysqld] wsrep_provider_options evs.suspect_timeout = PT3S",
+			"[mysqld] wsrep_sst_method = mariabackup"}
 		if got := all[serverCnf].Edited; err != nil || !slices.Equal(got, want) {
 			t.Errorf("edits: %q, %v", got, err)
 		}

@@ -73,7 +73,8 @@ func (r *reader) readProvider(s scopedSection) {
 		c.lines[id] = p.Line
 	}
 	if !c.Has("neutron") {
-		r.fail(s.line, s.kind, "delete the section, or add neutron to the services", "a provider network requires neutron")
+		r.fail(s.line, s.kind, "delete the section, or add neutron to the services",
+			"a provider network requires neutron")
 	}
 	if c.providers == nil {
 		c.providers = map[string]providerNetwork{}
@@ -160,7 +161,8 @@ func (c *Cloud) findMTULimit() int {
 func (s *site) providerSettings() (out []Custom) {
 	if !s.OVN {
 		for _, u := range s.listUplinks(s.node) {
-			out = append(out, Custom{Path: switchAgentConf, Section: "ovs", Key: bridgeMappings, Value: u.network + ":" + u.bridge})
+			out = append(out, Custom{Path: switchAgentConf, Section: "ovs", Key: bridgeMappings,
+				Value: u.network + ":" + u.bridge})
 		}
 	}
 	if !slices.Contains(s.Nodes, s.node) {
@@ -233,7 +235,8 @@ func (s *site) providerFiles() []BundleFile {
 	if len(rows) == 0 {
 		return nil
 	}
-	return []BundleFile{newProviderScript(rows, s.OVN), {Path: UnitOverrides + providerUnit, Owner: "root:root", Mode: 0o644,
+	return []BundleFile{newProviderScript(rows, s.OVN), {Path: UnitOverrides + providerUnit,
+		Owner: "root:root", Mode: 0o644,
 		Then: []string{"systemctl", "enable", providerUnit}, Text: generated + `[Unit]
 Description=Connect this host to its provider networks
 Wants=openvswitch-switch.service
@@ -251,5 +254,6 @@ ExecStart=` + ProviderScript + "\n"}}
 
 func newProviderScript(rows []string, ovn bool) BundleFile {
 	return BundleFile{Path: ProviderScript, Owner: "root:root", Mode: 0o755, Finally: []string{ProviderScript},
-		Text: fmt.Sprintf("#!/bin/sh\n%snetworks='%s' ovn=%t\n%s", generated, strings.Join(rows, " "), ovn, providerScript)}
+		Text: fmt.Sprintf("#!/bin/sh\n%snetworks='%s' ovn=%t\n%s",
+			generated, strings.Join(rows, " "), ovn, providerScript)}
 }

@@ -48,12 +48,13 @@ func (s *site) compareAll(files []blueprint.File) error {
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return failure.Newf(failure.NoInput, "read %s: %w", s.path(ledgerFile), err).
-			WithRemedy("run the command as root; if the file is damaged, delete it and review \"mainstay openstack plan\"")
+			WithRemedy("run as root; if the file is damaged, delete it and review \"mainstay openstack plan\"")
 	}
 	if err := s.compare(s.ledger.Complete(files)); err != nil {
 		return err
 	}
-	unrecorded := s.ledger == nil && slices.ContainsFunc(s.files, func(f cloudFile) bool { return blueprint.IsGenerated(f.have) })
+	unrecorded := s.ledger == nil &&
+		slices.ContainsFunc(s.files, func(f cloudFile) bool { return blueprint.IsGenerated(f.have) })
 	for i := range s.files {
 		f := &s.files[i]
 		if f.revision, err = s.ledger.Revise(f.File, f.have, unrecorded); err != nil {
@@ -72,19 +73,21 @@ func (s *site) checkRevisions(ctx context.Context, o Options) error {
 			edited = append(edited, f.path+": "+what)
 		}
 		if f.revision.HasSecrets() && f.isWorldReadable() {
-			return failure.Newf(failure.Unsafe, "%s would contain a secret, but is world-readable; nothing was changed", f.path).
-				WithRemedy("put the setting in another file of the service, or let only the service's group read this one")
+			return failure.Newf(failure.Unsafe, "%s would contain a secret, but is world-readable", f.path).
+				WithRemedy("put the setting in another file, or let only the service's group read this one")
 		}
 		if f.Path == blueprint.ProviderScript && s.below == "" {
 			if out, err := runCommand(ctx, commandTimeout, f.want, "sh", "-s", "check"); err != nil {
-				return failure.Newf(failure.Unsafe, "cannot connect the provider networks (%v):\n  %s", err, bytes.TrimSpace(out))
+				return failure.Newf(failure.Unsafe, "cannot connect the provider networks (%v):\n  %s",
+					err, bytes.TrimSpace(out))
 			}
 		}
 	}
 	if len(edited) == 0 || o.Force && !s.isCompute() {
 		return nil
 	}
-	return failure.Newf(failure.Unsafe, "apply would revert these edits, so nothing was changed:\n  %s", strings.Join(edited, "\n  ")).
+	return failure.Newf(failure.Unsafe, "apply would revert these edits, so nothing was changed:\n  %s",
+		strings.Join(edited, "\n  ")).
 		WithRemedy("to keep a value, add it to the description in a section \"settings FILE { ... }\"; " +
 			"to discard an edit, delete the line or the generated text from the file")
 }
