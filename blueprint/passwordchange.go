@@ -116,15 +116,14 @@ func (s *site) setDatabasePasswords() []Step {
 	method := func(password string) string {
 		return fmt.Sprintf("mysql_native_password USING PASSWORD('%s')", quoted(password))
 	}
-	step := Step{Title: "revoke the old database passwords", Command: []string{"mariadb"}, Tries: 3}
+	step := Step{Title: "revoke the old database passwords", Tries: 3,
+		Command: []string{"mariadb", "--loose-skip-print-query-on-error"}}
 	for _, cr := range s.listChanging(inDatabase) {
 		methods := method(s.secrets.Of(cr.Name))
 		if !s.PasswordChange.Final {
 			step.Title, methods = "add the new database passwords", methods+" OR "+method(s.PasswordChange.Old[cr.Name])
 		}
-		// The client prints a statement that fails, so the one that can fail contains no password.
-		statement := fmt.Sprintf("ALTER USER IF EXISTS '%s'@'%%' IDENTIFIED VIA %s", cr.user, methods)
-		step.Input += fmt.Sprintf("SET @change = '%s';\nEXECUTE IMMEDIATE @change;\n", quoted(statement))
+		step.Input += fmt.Sprintf("ALTER USER IF EXISTS '%s'@'%%' IDENTIFIED VIA %s;\n", cr.user, methods)
 	}
 	if step.Input == "" {
 		return nil
@@ -141,6 +140,13 @@ func defineBrokerUser(name, hash string) object {
 	}
 }
 
+// importDefinitions uses a private file, because rabbitmqctl 4.0 hangs if it is to read them from its input.
+const importDefinitions = `file=$(mktemp --suffix=.json)
+trap 'rm -f "$file"' EXIT
+cat >"$file"
+chown rabbitmq "$file"
+rabbitmqctl import_definitions "$file"`
+
 // SetBrokerPassword returns the broker's part of AcceptPasswords. It is due again once the files are
 // written, because a broker that started in between has restored the password from its old file.
 func (c *Cloud) SetBrokerPassword(secrets Secrets) (out []Step) {
@@ -151,7 +157,7 @@ func (c *Cloud) SetBrokerPassword(secrets Secrets) (out []Step) {
 			panic(err) // maps of strings can always be encoded
 		}
 		out = append(out, Step{Title: "set the password of the broker's user " + user, Tries: 3,
-			Command: []string{"rabbitmqctl", "import_definitions", "--timeout", "120"}, Input: string(text) + "\n"})
+			Command: []string{"sh", "-ec", importDefinitions}, Input: string(text) + "\n"})
 	}
 	return out
 }
