@@ -35,6 +35,11 @@ require github.com/fsnotify/fsnotify v1.10.1
 require github.com/ulikunitz/xz v0.5.17
 
 require (
+	filippo.io/age v1.3.2
+	filippo.io/hpke v0.4.0 // indirect
+)
+
+require (
 	github.com/anishathalye/porcupine v1.3.1
 	github.com/godbus/dbus/v5 v5.2.4
 	github.com/inconshreveable/mousetrap v1.1.0 // indirect

@@ -36,6 +36,8 @@ type service struct {
 	path      string // of the endpoint
 	daemons   []Daemon
 
+	otherState []string // files and directories to back up, besides /etc/NAME
+
 	credentials []Credential
 	listeners   []Listener // besides the ports of its daemons
 

@@ -44,6 +44,8 @@ type Cloud struct {
 	Storage   Storage
 	CephFiles []string // the operator's ceph.conf and keyrings
 
+	Backup Backup
+
 	Release Release // of the installed packages; the caller sets it
 
 	PasswordChange PasswordChange // zero unless one is unfinished; the caller sets it
@@ -140,7 +142,11 @@ func keys() []key {
 		{"tls", (*reader).readTLS},
 		{"internal_tls", func(r *reader, p conf.Pair) { r.cloud.InternalTLS = r.boolean(p) }},
 		{"certificate", (*reader).readCertificate},
-		{"key_rotation", (*reader).readKeyRotation},
+		{"key_rotation", func(r *reader, p conf.Pair) { r.cloud.KeyRotation = r.interval(p) }},
+		{"backup_recipients", (*reader).readBackupRecipients},
+		{"backup_directory", func(r *reader, p conf.Pair) { r.cloud.Backup.Directory = r.path(p) }},
+		{"backup_interval", func(r *reader, p conf.Pair) { r.cloud.Backup.Interval = r.interval(p) }},
+		{"backup_keep", (*reader).readBackupKeep},
 	}
 }
 
@@ -206,6 +212,7 @@ func (r *reader) whole(seen map[string]int, scoped []scopedSection) {
 	r.checkTLS(seen)
 	r.checkSwift(seen)
 	r.checkStorage(seen)
+	r.checkBackup(seen)
 	r.readScopedSections(scoped)
 	for _, n := range c.Nodes {
 		if key := "address"; n.Address == c.Address.Addr() || n.Address == c.Public.Addr() {

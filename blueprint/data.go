@@ -76,7 +76,7 @@ func (c *Cloud) Files(n Node, secrets Secrets, m Machine) []File {
 	for _, p := range c.chosen() {
 		out = append(out, c.readBy(p.files(s), p.agents()...)...)
 	}
-	out = append(out, Bundle{Edits: s.providerFiles()}.Files()...)
+	out = slices.Concat(out, Bundle{Edits: s.providerFiles()}.Files(), c.backupFiles())
 	return customize(append(append(out, s.hypervisorFiles()...), s.controllerListenerFile(), credentials(s)), s.listCustom())
 }
 

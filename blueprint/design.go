@@ -18,11 +18,10 @@ const (
 	defaultRotation = 7 * day
 )
 
-func (r *reader) readKeyRotation(p conf.Pair) {
+func (r *reader) interval(p conf.Pair) time.Duration {
 	text := strings.ToLower(strings.ReplaceAll(p.Value, " ", ""))
 	if text == "off" || text == "never" || text == "no" {
-		r.cloud.KeyRotation = Never
-		return
+		return Never
 	}
 	unit := strings.TrimLeft(text, "0123456789")
 	n, err := strconv.ParseUint(strings.TrimSuffix(text, unit), 10, 12)
@@ -30,7 +29,7 @@ func (r *reader) readKeyRotation(p conf.Pair) {
 	if err != nil || n == 0 || length == 0 {
 		r.fail(p.Line, p.Name, "use a number of hours, days or weeks, such as 12h or 7d, or off", "invalid interval %q", p.Value)
 	}
-	r.cloud.KeyRotation = time.Duration(n) * length
+	return time.Duration(n) * length
 }
 
 // Defaults decide what applies where a description is silent. A deployed cloud passes the settings

@@ -19,6 +19,7 @@ func horizonService() service {
 		Port: 80, HealthPath: "/horizon/", frontend: &frontend{name: "horizon", secure: 443, check: "/horizon/auth/login/"},
 		packages: []string{"openstack-dashboard-apache", "python3-mysqldb"}}
 	return service{name: "horizon", databases: []string{"horizon"}, daemons: []Daemon{apache}, files: horizon,
+		otherState: []string{"/etc/openstack-dashboard"},
 		credentials: []Credential{{Name: "horizon"}, {Name: "horizon.database", store: inDatabase, user: "horizon",
 			path: horizonConf, read: readPattern(`"PASSWORD": "(.*)"`)}},
 		listeners: occasionally(listenOn(onService, exposure.Owner{Unit: "apache2"}, 443)),

@@ -6,6 +6,7 @@ func (c *Cloud) databaseComponent() Component {
 	return Component{
 		Name:      "mariadb",
 		Listeners: c.databaseListeners(),
+		State:     declareState(NodeFiles, "/etc/mysql/conf.d", "/etc/mysql/mariadb.conf.d"),
 	}
 }
 
@@ -13,6 +14,7 @@ func (c *Cloud) brokerComponent() Component {
 	return Component{
 		Name:        "rabbitmq",
 		Listeners:   c.brokerListeners(),
+		State:       declareState(NodeFiles, "/etc/rabbitmq"),
 		Credentials: brokerCredentials(),
 	}
 }
@@ -21,6 +23,7 @@ func (c *Cloud) cacheComponent() Component {
 	return Component{
 		Name:      "memcached",
 		Listeners: cacheListeners(),
+		State:     declareState(NodeFiles, "/etc/memcached.conf"),
 	}
 }
 
@@ -28,6 +31,7 @@ func (c *Cloud) balancerComponent() Component {
 	return Component{
 		Name:      "haproxy",
 		Listeners: c.balancerListeners(),
+		State:     declareState(NodeFiles, Balancer),
 	}
 }
 
@@ -35,6 +39,7 @@ func (c *Cloud) ovnComponent() Component {
 	return Component{
 		Name:      "ovn",
 		Listeners: ovnListeners(),
+		State:     listOVNState(),
 	}
 }
 
@@ -42,5 +47,6 @@ func (c *Cloud) libvirtComponent() Component {
 	return Component{
 		Name:      "libvirt",
 		Listeners: c.libvirtListeners(),
+		State:     declareState(NodeFiles, "/var/lib/nova/compute_id"),
 	}
 }

@@ -19,7 +19,7 @@ var records = sync.OnceValue(func() map[ops.Severity][]record {
 	return map[ops.Severity][]record{
 		ops.SeverityCritical: listCriticalChecks(),
 		ops.SeverityUnknown:  listUnknownChecks(),
-		ops.SeverityWarning:  slices.Concat(listClusterWarnings(), listNodeWarnings(), listHostWarnings()),
+		ops.SeverityWarning:  slices.Concat(listClusterWarnings(), listNodeWarnings(), listHostWarnings(), listBackupWarnings()),
 		ops.SeverityNote:     listNotes(),
 	}
 })
@@ -172,5 +172,6 @@ func listNotes() []record {
 			" single node failure would promote it."},
 		{Drift, ":NODE:RESOURCE", "The nodes differ only in tuning, such as numbers of workers, planner costs, " +
 			"CPU weights or a replication delay."},
+		{backupAge, "", "The age of the cloud's last [backup](openstack-backup.md), or that it has none."},
 	}
 }

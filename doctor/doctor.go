@@ -162,6 +162,7 @@ func Diagnose(state *ops.State, now time.Time) ops.Findings {
 	d.checkDrill()
 	d.checkOverdueJobs()
 	d.checkBans()
+	d.checkCloudBackup()
 	d.checkOperations()
 	out := Conclude(state.CIB, now, d.found)
 	out.Detection, out.Forecasts = d.facts.Detection, forecasts

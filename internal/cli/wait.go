@@ -23,6 +23,7 @@ var (
 		"cluster start", "cluster reload", "cluster rekey", "cluster tolerance", "witness join", "witness leave",
 		"ticket grant", "ticket revoke", "ticket move", "drbd mend", "galera bootstrap", "galera discard", "galera adopt",
 		"openstack apply", "openstack setup", "openstack rotate-keys", "openstack renew-certificates", "bm_ft", "plan",
+		"openstack backup", "openstack restore", "openstack reconcile",
 		"console account add", "console account password", "console account remove",
 		"console certificate", "console token", "console share", "console revoke",
 	}

@@ -29,7 +29,7 @@ var withoutWait = []string{
 	// These wait for each of their steps.
 	"migrate *", "replace-daemon",
 	// These change no running cluster.
-	"cluster enable", "cluster disable", "cluster receive", "restore-watchdog",
+	"cluster enable", "cluster disable", "cluster receive", "restore-watchdog", "openstack restore-node",
 	// These are daemons.
 	"run", "remote", "metrics", "arbitrator", "witness", "nova-front", "console serve", "console hash", "openstack task", "openstack drain",
 	// These have the options of the programs that they replace.

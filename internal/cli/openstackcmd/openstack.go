@@ -50,6 +50,7 @@ func (a *app) addDeployment(c *cobra.Command, local, all deployment) *cobra.Comm
 // openstackCommand is "mainstay openstack …".
 func (a *app) openstackCommand() *cobra.Command {
 	c := command.Family(command.GroupSetup, "openstack", "Deploy a highly available OpenStack control plane from one file", a.openstackPlan(), a.openstackApply(), a.openstackSetup(), a.openstackCheck(),
+		a.openstackBackup(), a.openstackRestore(), a.openstackReconcile(), a.openstackRestoreNode(),
 		a.openstackExportCompute(), a.openstackImportCompute(), a.openstackRotateKeys(), a.openstackRenewCertificates(), a.openstackTask(), a.openstackDrain())
 	c.Long = "A short file describes the control plane:\n\n  " + strings.ReplaceAll(strings.TrimSpace(blueprint.Example), "\n", "\n  ") +
 		"\n\n" +

@@ -10,6 +10,9 @@ import (
 	"mainstay/procedure"
 )
 
+// DonorFile exists only while its node is drained.
+const DonorFile = "/etc/mysql/mariadb.conf.d/91-mainstay-maintenance.cnf"
+
 const (
 	// passLimit leaves time to respond before the daemon gives up on a task.
 	passLimit = 18 * time.Second
@@ -33,7 +36,7 @@ func NewWorker(secrets secret.Store) *Worker {
 	return &Worker{secrets: secrets, northbound: "/run/ovn/ovnnb_db.sock", southbound: "/run/ovn/ovnsb_db.sock",
 		balancer:        balancer{admin: blueprint.AdminSocket, master: "/run/haproxy-master.sock"},
 		databaseAddress: "127.0.0.1:3306", databaseClient: []string{"mariadb", "--protocol=socket"},
-		donorFile: "/etc/mysql/mariadb.conf.d/91-mainstay-maintenance.cnf", wait: passWait}
+		donorFile: DonorFile, wait: passWait}
 }
 
 type pass func(context.Context, procedure.Work) (procedure.Outcome, error)

@@ -65,6 +65,9 @@ type File struct {
 	DirMode fs.FileMode `json:"dir_mode"` // of the parent, which may be all that protects a key
 	Owner   string      `json:"owner,omitempty"`
 	Group   string      `json:"group,omitempty"`
+	// DirOwner and DirGroup apply to a parent that a restore creates.
+	DirOwner string `json:"dir_owner,omitempty"`
+	DirGroup string `json:"dir_group,omitempty"`
 	// Modified decides which value of a secret wins when a restored node joins a cluster.
 	Modified time.Time `json:"modified"`
 	SHA256   string    `json:"sha256"`

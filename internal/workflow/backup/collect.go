@@ -33,6 +33,8 @@ type Source struct {
 	KeyFile    string   // the daemon's --key, if it has one
 	Include    []string // further files and directories
 	Now        time.Time
+
+	OmitCloudInputs bool // the caller saves the files that the cloud's description names
 }
 
 type collector struct {
@@ -68,7 +70,9 @@ func Collect(s Source) (*Archive, error) {
 	}
 	c.addSecrets()
 	c.addTicketKeys()
-	c.addCloudPasswords()
+	if !s.OmitCloudInputs {
+		c.addCloudPasswords()
+	}
 	for _, path := range s.Include {
 		if !c.addTree(path) {
 			c.errs = append(c.errs, fmt.Errorf("cannot include %s: %w", path, fs.ErrNotExist))
@@ -125,17 +129,24 @@ func (c *collector) readFile(name, path string, info fs.FileInfo) error {
 	if f.Data, err = os.ReadFile(path); err != nil {
 		return err
 	}
-	// Numeric IDs differ between hosts. A file whose owner has no name is restored as root's.
-	if st, ok := info.Sys().(*syscall.Stat_t); ok {
-		if u, err := user.LookupId(strconv.Itoa(int(st.Uid))); err == nil {
-			f.Owner = u.Username
-		}
-		if g, err := user.LookupGroupId(strconv.Itoa(int(st.Gid))); err == nil {
-			f.Group = g.Name
-		}
-	}
+	f.Owner, f.Group = nameOwner(info)
+	f.DirOwner, f.DirGroup = nameOwner(dir)
 	c.add(f)
 	return nil
+}
+
+// nameOwner returns names, because numeric IDs differ between hosts. A file whose owner has no name
+// is restored as root's.
+func nameOwner(info fs.FileInfo) (owner, group string) {
+	if st, ok := info.Sys().(*syscall.Stat_t); ok {
+		if u, err := user.LookupId(strconv.Itoa(int(st.Uid))); err == nil {
+			owner = u.Username
+		}
+		if g, err := user.LookupGroupId(strconv.Itoa(int(st.Gid))); err == nil {
+			group = g.Name
+		}
+	}
+	return owner, group
 }
 
 // addTree adds a file or all files below a directory, and reports whether the path exists.

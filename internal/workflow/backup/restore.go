@@ -254,13 +254,27 @@ func writeFile(path string, f File) error {
 	return errors.Join(p.CloseAtomicallyReplace(), hostfs.SyncDir(filepath.Dir(path)))
 }
 
+// makeParent creates the directory of a file, unless it exists.
+func makeParent(dir string, f File) error {
+	if hostfs.Exists(dir) {
+		return nil
+	}
+	if err := os.MkdirAll(filepath.Dir(dir), 0o755); err != nil {
+		return err
+	}
+	if err := os.Mkdir(dir, 0o700); err != nil {
+		return err
+	}
+	d, err := os.Open(dir)
+	if err != nil {
+		return err
+	}
+	return errors.Join(setOwner(d, File{Owner: f.DirOwner, Group: f.DirGroup}), d.Chmod(f.DirMode&0o755|0o700), d.Close())
+}
+
 // stageFile writes a file beside path, under a temporary name.
 func stageFile(path string, f File) (*hostfs.Staged, error) {
-	dir := filepath.Dir(path)
-	if err := os.MkdirAll(filepath.Dir(dir), 0o755); err != nil {
-		return nil, err
-	}
-	if err := os.MkdirAll(dir, f.DirMode&0o755|0o700); err != nil {
+	if err := makeParent(filepath.Dir(path), f); err != nil {
 		return nil, err
 	}
 	p, err := hostfs.Stage(path, 0o600)

@@ -1,7 +1,6 @@
 package openstack
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -185,16 +184,7 @@ func (dep *Deployer) runImport(ctx context.Context, s *site, n blueprint.Node, f
 	if err != nil {
 		return nil, err
 	}
-	shell := ssh.New(dep.Getenv, s.node.Name)
-	shell.Timeout = cloudWait
-	run := func(host string) ([]byte, error) {
-		return shell.Run(ctx, host, bytes.NewReader(text), append([]string{"mainstay", "openstack", "import-compute", "-"}, flags...)...)
-	}
-	out, err := run(n.Name)
-	if ssh.Unresolved(err) {
-		out, err = run(n.Address.String())
-	}
-	return out, err
+	return dep.runOn(ctx, s.node, n, text, append([]string{"mainstay", "openstack", "import-compute", "-"}, flags...)...)
 }
 
 // startOnComputes starts resources of the compute hosts. It is no error if some hosts are missing.

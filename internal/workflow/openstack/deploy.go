@@ -112,7 +112,7 @@ func (dep *Deployer) checkNode(ctx context.Context, s *site, o Options) error {
 	if err := s.checkPackages(); err != nil {
 		return err
 	}
-	if err := cmp.Or(s.checkNetwork(), dep.checkCookie(s)); err != nil {
+	if err := cmp.Or(s.checkNetwork(), dep.checkCookie(s), s.checkRecipients()); err != nil {
 		return err
 	}
 	if err := dep.validateResources(s, o); err != nil {
@@ -153,6 +153,9 @@ func (dep *Deployer) applyNode(ctx context.Context, s *site) ([]string, error) {
 	dep.warnOfConflicts(s)
 	if s.below == "" {
 		dep.recordDescription(s)
+		if err := dep.recordApplied(s); err != nil {
+			return nil, err
+		}
 	} else if enabled := s.listEnabledInImage(); len(enabled) > 0 {
 		dep.activate(ctx, s, append([]string{"systemctl", "disable"}, enabled...))
 	}
@@ -161,6 +164,9 @@ func (dep *Deployer) applyNode(ctx context.Context, s *site) ([]string, error) {
 
 // Setup initializes databases and users and starts the services. It resumes after a failure.
 func (dep *Deployer) Setup(ctx context.Context, file string, o Options) error {
+	if err := dep.checkNotRestoring(); err != nil {
+		return err
+	}
 	s, err := dep.loadSite(ctx, file, o, false)
 	if err != nil {
 		return err

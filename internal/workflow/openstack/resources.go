@@ -105,6 +105,9 @@ func (dep *Deployer) loadResources(ctx context.Context, s *site) error {
 	if err := dep.storeEvacuationPassword(ctx, s); err != nil {
 		return err
 	}
+	if err := dep.recordSchedule(ctx, s); err != nil {
+		return err
+	}
 	changed, err := dep.Update(ctx, func(root *cib.Elem) ([]cib.Edit, error) {
 		s.root = root
 		_, edits, err := s.mergeResources()

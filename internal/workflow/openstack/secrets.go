@@ -165,7 +165,9 @@ func (dep *Deployer) resolveSettings(s *site, o Options) error {
 	for _, name := range s.cloud.Certificate {
 		part, err := dep.readInput(name)
 		if errors.Is(err, fs.ErrNotExist) && stored.Certificate != "" {
-			dep.Warnf("%s does not exist on this node; keeping the certificate that the cluster has", name)
+			if !dep.remote {
+				dep.Warnf("%s does not exist on this node; keeping the certificate that the cluster has", name)
+			}
 			s.settings.Certificate = stored.Certificate
 			return nil
 		}

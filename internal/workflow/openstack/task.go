@@ -20,6 +20,9 @@ func (dep *Deployer) PerformTask(ctx context.Context, q ops.DeployCloud) (result
 	if q.Task == ops.DeploySync {
 		return result, dep.openKeys("").Sync(ctx)
 	}
+	if q.Task == collectTask {
+		return result, dep.collectFiles()
+	}
 	o := Options{Force: q.Force, Prune: q.Prune}
 	s, err := dep.loadSite(ctx, q.File, o, q.Task == ops.DeployApply)
 	if err != nil {
