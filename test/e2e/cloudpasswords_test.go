@@ -32,7 +32,8 @@ mariadb -e 'select name from keystone.local_user; select user, priv from mysql.g
 	if strings.Contains(got, "-mainstay-temporary") || strings.Contains(got, "auth_or") {
 		t.Errorf("a temporary user or an old password remains:\n%s", got)
 	}
-	if got := p.operate(t, "node1", "mainstay openstack plan --all /root/cloud.conf"); !strings.Contains(got, "already match") {
+	got = p.operate(t, "node1", "mainstay openstack plan --all /root/cloud.conf")
+	if !strings.Contains(got, "already match") {
 		t.Errorf("plan after the change:\n%s", got)
 	}
 }
