@@ -35,7 +35,8 @@ func (d *diagnosis) checkCloudBackup() {
 	r := cloudbackup.ReadRecord(d.state.CIB)
 	summary, loss := "the cloud has no backup", "The cloud could not be restored if all controllers were lost."
 	if !r.Saved.IsZero() {
-		summary = fmt.Sprintf("the last backup of the cloud is %s old: %s", formatBackupAge(d.in.Now.Sub(r.Saved)), r.Place)
+		summary = fmt.Sprintf("the last backup of the cloud is %s old: %s", formatBackupAge(d.in.Now.Sub(r.Saved)),
+			r.Place)
 		loss = "A restore would lose all later changes."
 	}
 	if r.Failure != "" {

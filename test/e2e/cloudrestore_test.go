@@ -58,14 +58,16 @@ func eraseAndRestore(t *testing.T, o playground.Options) {
 	c.backUp(t)
 	var guests []int
 	if c.compute != "" { // Nova would stop this one, because the backup says that it is stopped
-		c.runOpenStack(t, `c.compute.start_server(c.compute.find_server("late")); wait(lambda: runs("late", "`+c.compute+`"))`)
+		c.runOpenStack(t, `c.compute.start_server(c.compute.find_server("late"))
+wait(lambda: runs("late", "`+c.compute+`"))`)
 		guests = c.Processes(c.compute, "qemu-system-x86")
 	}
 
 	c.eraseControllers(t)
 	c.interruptRestore(t)
 	if c.compute == "" {
-		t.Log(c.expectOutput(t, "node1", restoreCommand+savedArchive, true, "already done", "restored the control plane"))
+		t.Log(c.expectOutput(t, "node1", restoreCommand+savedArchive, true, "already done",
+			"restored the control plane"))
 	} else {
 		c.restoreWithDifference(t)
 	}
@@ -84,7 +86,8 @@ func eraseAndRestore(t *testing.T, o playground.Options) {
 			t.Errorf("the guests had the processes %v, and now have %v", guests, now)
 		}
 	}
-	if report := c.sh(t, "node1", "mainstay doctor; true"); c.Cuts() != fencings || strings.Contains(report, "fencing-disabled") {
+	if report := c.sh(t, "node1", "mainstay doctor; true"); c.Cuts() != fencings ||
+		strings.Contains(report, "fencing-disabled") {
 		t.Errorf("%d nodes were fenced; doctor reports:\n%s", c.Cuts()-fencings, report)
 	}
 	c.expectOutput(t, "node1", "mainstay openstack plan --all /root/cloud.conf", true, "already match")
@@ -95,7 +98,8 @@ func eraseAndRestore(t *testing.T, o playground.Options) {
 func (c restoredCloud) listObjects() (create, verify string) {
 	for _, o := range [][3]string{
 		{"keystone", `c.identity.create_user(name="ann")`, `assert c.identity.find_user("ann")`},
-		{"glance", `c.image.create_image("empty", data=disk, disk_format="raw", container_format="bare", os_shutdown_timeout="1")`,
+		{"glance", `c.image.create_image("empty", data=disk, disk_format="raw", container_format="bare",
+    os_shutdown_timeout="1")`,
 			`assert c.image.download_image(c.image.find_image("empty")).content == disk`},
 		{"neutron", `c.create_subnet(c.create_network("shop").id, cidr="192.168.9.0/24")`,
 			`assert c.network.find_network("shop").subnet_ids`},
@@ -112,7 +116,8 @@ wait(lambda: [p.status for p in c.network.ports(device_owner="compute:nova")] ==
 		}
 	}
 	// The guest halts at once. Nova refuses an empty partition table.
-	values := `disk = (b"\xfa\xf4".ljust(446, b"\0") + bytes.fromhex("80000300830004000200000002000000").ljust(64, b"\0")
+	values := `disk = (b"\xfa\xf4".ljust(446, b"\0")
+    + bytes.fromhex("80000300830004000200000002000000").ljust(64, b"\0")
     + b"\x55\xaa").ljust(1 << 20, b"\0")
 host = "` + c.compute + "\"\n"
 	return values + create, values + verify
@@ -131,7 +136,8 @@ func (c restoredCloud) backUp(t *testing.T) {
 	c.expectOutput(t, "node1", "mainstay openstack apply --all /root/cloud.conf", true)
 	last := c.controllers[len(c.controllers)-1]
 	c.sh(t, last, "systemctl is-active openstack-backup.timer && ! systemctl start openstack-backup")
-	c.expectOutput(t, "node1", "mainstay doctor", false, "the scheduled backup failed on "+last, "the cloud has no backup")
+	c.expectOutput(t, "node1", "mainstay doctor", false, "the scheduled backup failed on "+last,
+		"the cloud has no backup")
 	c.sh(t, last, "mkdir %s", backupDirectory)
 	for _, n := range c.controllers {
 		c.sh(t, n, "systemctl start openstack-backup")
@@ -158,7 +164,8 @@ func (c restoredCloud) eraseControllers(t *testing.T) {
 		}
 		c.says(t, 5*time.Minute, n, "active", "systemctl is-active mainstay")
 		c.sh(t, n, "systemctl disable --now mainstay && sh /root/prepare.sh && "+
-			"rm -rf /etc/mainstay /etc/pacemaker/authkey /var/lib/mainstay /run/mainstay /root/cloud.conf /root/passwords")
+			"rm -rf /etc/mainstay /etc/pacemaker/authkey /var/lib/mainstay /run/mainstay "+
+			"/root/cloud.conf /root/passwords")
 	}
 	c.startSSH(t)
 }

@@ -61,7 +61,9 @@ func TestFailedDumpLeavesNoArchive(t *testing.T) {
 	dir, lost := t.TempDir(), errors.New("lost connection")
 	var stream bytes.Buffer
 	err := Save(filepath.Join(dir, "archive"), func(w io.Writer) error {
-		return Write(io.MultiWriter(w, &stream), public, Manifest{}, []Entry{{"dump", func(io.Writer) error { return lost }}})
+		return Write(io.MultiWriter(w, &stream), public, Manifest{}, []Entry{{"dump", func(io.Writer) error {
+			return lost
+		}}})
 	})
 	if left, _ := os.ReadDir(dir); !errors.Is(err, lost) || len(left) > 0 {
 		t.Errorf("got %v, and the files %v", err, left)

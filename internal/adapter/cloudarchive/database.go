@@ -23,7 +23,8 @@ func run(ctx context.Context, in io.Reader, out io.Writer, argv ...string) error
 	c.Stdin, c.Stdout, c.Stderr = in, out, &stderr
 	if err := c.Run(); err != nil {
 		text := strings.TrimSpace(stderr.String())
-		return fmt.Errorf("%s: %w: %s", argv[0], errors.Join(ctx.Err(), err), text[strings.LastIndexByte(text, '\n')+1:])
+		return fmt.Errorf("%s: %w: %s", argv[0], errors.Join(ctx.Err(), err),
+			text[strings.LastIndexByte(text, '\n')+1:])
 	}
 	return nil
 }
@@ -78,9 +79,31 @@ func DumpDatabases(ctx context.Context, w io.Writer, required []string) error {
 	return err
 }
 
-// DumpAccounts copies the database users. Loading the result leaves existing users in place.
+// accountQuery returns the statements that show all accounts, and then their privileges.
+const accountQuery = `WITH a AS (
+  SELECT BINARY is_role = 'Y' AS r, CONCAT(QUOTE(user), IF(BINARY is_role = 'Y', '', CONCAT('@', QUOTE(host)))) AS name
+  FROM mysql.user WHERE user <> 'PUBLIC' AND NOT (host = 'localhost' AND user IN ('root', 'mysql', 'mariadb.sys')))
+SELECT IF(r, CONCAT('SELECT ', QUOTE(CONCAT('CREATE ROLE ', name, ' WITH ADMIN root@localhost'))),
+  CONCAT('SHOW CREATE USER ', name)) FROM a
+UNION ALL SELECT CONCAT('SHOW GRANTS FOR ', name) FROM a`
+
+// DumpAccounts copies the users and roles, apart from the server's own. The output of
+// "mariadb-dump --system=users" depends on its session's user, which Galera's other members do not have.
 func DumpAccounts(ctx context.Context, w io.Writer) error {
-	return run(ctx, nil, w, "mariadb-dump", "--system=users", "--insert-ignore")
+	questions, err := query(ctx, accountQuery)
+	if err != nil {
+		return err
+	}
+	statements, err := query(ctx, strings.Join(questions, ";\n"))
+	for _, s := range statements {
+		if rest, ok := strings.CutPrefix(s, "CREATE "); ok {
+			s = "CREATE OR REPLACE " + rest
+		}
+		if _, err := fmt.Fprintf(w, "%s;\n", s); err != nil {
+			return err
+		}
+	}
+	return err
 }
 
 // LoadSQL runs a dump on the local server. It can be repeated after an interruption.

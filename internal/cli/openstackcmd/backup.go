@@ -29,7 +29,8 @@ func (a *app) openstackBackup() *cobra.Command {
 			return a.deployer().Backup(c.Context(), o)
 		},
 	}
-	c.Flags().BoolVar(&o.Scheduled, "scheduled", false, "do nothing unless a scheduled backup is due on this controller")
+	c.Flags().BoolVar(&o.Scheduled, "scheduled", false,
+		"do nothing unless a scheduled backup is due on this controller")
 	return c
 }
 
@@ -63,7 +64,8 @@ func (a *app) openstackRestore() *cobra.Command {
 		Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			if o.Identity == "" {
-				return face.Failf(face.Usage, "the archive is encrypted\n  remedy: specify the private key with --identity")
+				return face.Failf(face.Usage,
+					"the archive is encrypted\n  remedy: specify the private key with --identity")
 			}
 			return a.deployer().Restore(c.Context(), args[0], o)
 		},

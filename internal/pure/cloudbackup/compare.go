@@ -115,9 +115,10 @@ func compareRecord(r Instance, foundOn []string) (out []Difference) {
 		return out
 	case len(elsewhere) > 0:
 		d.Corrupts = true
-		d.Text = fmt.Sprintf("is recorded here, but found on %s; Nova could start a second copy", strings.Join(elsewhere, ", "))
+		d.Text = fmt.Sprintf("is recorded here, but found on %s; Nova could start a second copy",
+			strings.Join(elsewhere, ", "))
 	case len(foundOn) == 0 && r.State != "error":
-		d.Text = "is recorded here, but was not found; Nova may create it again"
+		d.Text = "is recorded here, but was not found; Nova may start it, even if it runs on an unknown host"
 	default:
 		return out
 	}

@@ -50,7 +50,8 @@ func (r Record) Store(root *cib.Elem) (_ *cib.Elem, err error) {
 	if !r.Saved.IsZero() {
 		saved = r.Saved.UTC().Format(time.RFC3339)
 	}
-	for _, field := range [][2]string{{"interval", interval}, {"saved", saved}, {"place", r.Place}, {"failure", r.Failure}} {
+	for _, field := range [][2]string{{"interval", interval}, {"saved", saved}, {"place", r.Place},
+		{"failure", r.Failure}} {
 		name, value := recordSet+"-"+field[0], field[1]
 		pair, _ := findRecord(root).Unset(name)
 		if value != "" {
@@ -65,7 +66,9 @@ func (r Record) Store(root *cib.Elem) (_ *cib.Elem, err error) {
 
 // protect keeps files and rollbacks from changing the items whose names have a prefix.
 func protect(root *cib.Elem, prefix string) (*cib.Elem, error) {
-	return cib.Apply(root, ownership.Mark(root, func(i ownership.Item) bool { return strings.HasPrefix(i.Name, prefix) }))
+	return cib.Apply(root, ownership.Mark(root, func(i ownership.Item) bool {
+		return strings.HasPrefix(i.Name, prefix)
+	}))
 }
 
 // slack keeps a backup from slipping by one period of the timer each time.

@@ -147,7 +147,7 @@ func (b *backupRun) check(ctx context.Context, servers []string) error {
 	switch {
 	case len(b.cloud.Backup.Recipients) == 0:
 		return failure.Newf(failure.NotConfigured, "the description has no public key for backups").
-			WithRemedy("create one with age-keygen, add it as backup_recipients, and run \"mainstay openstack apply --all\"")
+			WithRemedy("add one from age-keygen as backup_recipients, and run \"mainstay openstack apply --all\"")
 	case b.File == "" && b.Stream == nil && b.cloud.Backup.Directory == "":
 		return failure.Newf(failure.Usage, "the description has no backup_directory").WithRemedy("specify a file")
 	case !slices.Contains(servers, b.manifest.Node):
@@ -255,7 +255,8 @@ func (b *backupRun) collectNodes(ctx context.Context) (entries []cloudarchive.En
 		}
 		if reason, _, _ := strings.Cut(result.Error, "\n"); result.Error != "" {
 			b.manifest.Warnings = append(b.manifest.Warnings,
-				fmt.Sprintf("the backup lacks the service files of %s, and any manual changes in them: %s", n.Name, reason))
+				fmt.Sprintf("the backup lacks the service files of %s, and any manual changes in them: %s", n.Name,
+					reason))
 			continue
 		}
 		entries = append(entries, cloudarchive.NewEntry(nameNodeEntry(n.Name), []byte(result.Output)))

@@ -14,6 +14,7 @@ import (
 	"mainstay/intent"
 	"mainstay/internal/api/client"
 	"mainstay/internal/api/failure"
+	"mainstay/internal/pure/cloudbackup"
 	"mainstay/internal/workflow"
 )
 
@@ -85,7 +86,8 @@ func (dep *Deployer) ImportCompute(ctx context.Context, file string) error {
 	if err := dep.setDigest(ctx, s, b.Digest, b.Node); err != nil {
 		return err
 	}
-	if s.runs(blueprint.ComputeResource) && !slices.Contains(dep.activeOn(s.root, blueprint.ComputeResource), b.Node) {
+	shouldRun := s.runs(blueprint.ComputeResource) && !slices.Contains(cloudbackup.ListHeld(s.root), b.Node)
+	if shouldRun && !slices.Contains(dep.activeOn(s.root, blueprint.ComputeResource), b.Node) {
 		return failure.Newf(failure.Failed, "the settings are installed, but nova-compute did not start on %s", b.Node).
 			WithRemedy("find the cause with \"mainstay explain %s\"", blueprint.ComputeResource)
 	}

@@ -55,7 +55,8 @@ func (dep *Deployer) Reconcile(ctx context.Context, accepted []string) error {
 	if err := dep.releaseCompared(ctx, s, released); err != nil || len(left) == 0 {
 		return err
 	}
-	return failure.Newf(failure.Unsafe, "nova-compute stays stopped on %s, and no host is evacuated", strings.Join(left, ", ")).
+	return failure.Newf(failure.Unsafe, "nova-compute stays stopped on %s, and no host is evacuated",
+		strings.Join(left, ", ")).
 		WithRemedy("resolve the differences, and run \"mainstay openstack reconcile\"; " +
 			"add --accept HOST to accept their consequences, other than a second copy")
 }
@@ -98,7 +99,8 @@ func (dep *Deployer) reconnectHost(ctx context.Context, s *site, host string, c 
 		if !isDescribed {
 			return nil
 		}
-		dep.Warn(host+" was not reached, and runs no services", "when it has booted, run \"mainstay openstack apply --all\"")
+		dep.Warn(host+" was not reached, and runs no services",
+			"when it has booted, run \"mainstay openstack apply --all\"")
 		return dep.setDigest(ctx, s, "", host)
 	}
 	if isDescribed {
@@ -111,7 +113,9 @@ func (dep *Deployer) reconnectHost(ctx context.Context, s *site, host string, c 
 }
 
 func (dep *Deployer) releaseHolds(ctx context.Context, hosts ...string) error {
-	return dep.transformCIB(ctx, func(root *cib.Elem) (*cib.Elem, error) { return cloudbackup.Release(root, hosts...), nil })
+	return dep.transformCIB(ctx, func(root *cib.Elem) (*cib.Elem, error) {
+		return cloudbackup.Release(root, hosts...), nil
+	})
 }
 
 func (dep *Deployer) releaseCompared(ctx context.Context, s *site, hosts []string) error {

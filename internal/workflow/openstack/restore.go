@@ -99,7 +99,8 @@ func lockRestore() (*os.File, error) {
 func (r *restoreRun) check(ctx context.Context) (err error) {
 	cloud := r.saved.cloud
 	if r.self, err = r.findNode(ctx, cloud, Options{}); err != nil {
-		return failure.From(err).WithRemedy("run the command on a host with the name and address of a former controller")
+		return failure.From(err).
+			WithRemedy("run the command on a host with the name and address of a former controller")
 	}
 	for _, name := range r.Down {
 		if !slices.Contains(backup.ListNodes(r.saved.root), name) || slices.Contains(listControllers(cloud), name) {
@@ -147,7 +148,8 @@ func (r *restoreRun) runOnComputes(ctx context.Context, script string) error {
 			continue
 		}
 		if _, err := r.runScript(ctx, r.self, findHost(r.saved.cloud, name), script); err != nil {
-			return failure.From(err).WithRemedy("let this node reach %s with ssh, or power it off and add --down %[1]s", name)
+			return failure.From(err).
+				WithRemedy("let this node reach %s with ssh, or power it off and add --down %[1]s", name)
 		}
 	}
 	return nil

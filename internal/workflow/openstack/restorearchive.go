@@ -145,7 +145,9 @@ func (c *savedCloud) prepareCIB(down []string) (*cib.Elem, error) {
 	if err != nil {
 		return nil, err
 	}
-	connections := slices.DeleteFunc(slices.Clone(down), func(id string) bool { return intent.Resource(root, id) == nil })
+	connections := slices.DeleteFunc(slices.Clone(down), func(id string) bool {
+		return intent.Resource(root, id) == nil
+	})
 	if root, err = withMeta(root, append(c.listOwn(), connections...), "target-role", "Stopped"); err != nil {
 		return nil, err
 	}

@@ -20,7 +20,8 @@ primitive power stonith:fence_ipmilan
 primitive own ocf:pacemaker:Dummy
 property stonith-enabled=true maintenance-mode=true
 `
-	for _, mode := range []string{"network: ovn\n", "mode: active/passive\ndatabase_disk: /dev/a\nqueue_disk: /dev/b\n"} {
+	for _, mode := range []string{"network: ovn\n",
+		"mode: active/passive\ndatabase_disk: /dev/a\nqueue_disk: /dev/b\n"} {
 		cloud, err := applied{Description: blueprint.Example + mode + "computes {\n c1: 10.0.0.21\n}\n"}.parse()
 		if err != nil {
 			t.Fatal(err)
@@ -36,7 +37,8 @@ property stonith-enabled=true maintenance-mode=true
 		}
 		text, s := crm.Format(root), &site{root: root}
 		for word, want := range map[string]bool{"yesterday": false, "standby": false, "-holder": false,
-			"maintenance-mode": false, "mainstay-restored": false, "-passed": cloud.Passive, "rack": true, "digest": true} {
+			"maintenance-mode": false, "mainstay-restored": false, "-passed": cloud.Passive, "rack": true,
+			"digest": true} {
 			if strings.Contains(text, word) != want {
 				t.Errorf("%swant %s: %t", mode, word, want)
 			}
@@ -45,7 +47,8 @@ property stonith-enabled=true maintenance-mode=true
 		if slices.ContainsFunc(stopped, s.runs) || !s.runs("c1") || fence.FromCIB(root).Enabled {
 			t.Errorf("want only the connection to start, without fencing:\n%s", text)
 		}
-		if got := append(cloudbackup.ListHeld(root), saved.listForeign()...); !slices.Equal(got, []string{"c1", "own"}) {
+		if got := append(cloudbackup.ListHeld(root), saved.listForeign()...); !slices.Equal(got,
+			[]string{"c1", "own"}) {
 			t.Errorf("held and unmanaged: %q", got)
 		}
 		if root, err = saved.resumeFencing(root); err != nil || !fence.FromCIB(root).Enabled {

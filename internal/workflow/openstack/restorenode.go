@@ -84,7 +84,8 @@ func (dep *Deployer) RestoreNode(ctx context.Context, request io.Reader) error {
 	if len(log) == 0 {
 		err = cmp.Or(n.checkBlank(), n.checkMachine(ctx))
 	} else if !slices.Contains(log, n.ID) {
-		err = failure.Newf(failure.Unsafe, "%s has an unfinished restore of another archive, or from another node", n.Node).
+		err = failure.Newf(failure.Unsafe, "%s has an unfinished restore of another archive, or from another node",
+			n.Node).
 			WithRemedy("repeat that command where you began it, or reinstall the controllers")
 	}
 	switch {
@@ -154,7 +155,8 @@ func (n *nodeRestore) checkMachine(ctx context.Context) (err error) {
 	s.cloud.Release = 0
 	s.detectRelease()
 	if installed := s.cloud.Release; installed != n.Release {
-		return failure.Newf(failure.Unsafe, "%s has OpenStack %s, but the backup is of %s", n.Node, installed, n.Release).
+		return failure.Newf(failure.Unsafe, "%s has OpenStack %s, but the backup is of %s", n.Node, installed,
+			n.Release).
 			WithRemedy("install the release of the backup")
 	}
 	return nil
