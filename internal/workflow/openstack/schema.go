@@ -33,10 +33,12 @@ func findSeedRows(database, table string) string {
 		return "TRUE"
 	}
 	return map[string]string{
-		"keystone.project":     "id = '<<keystone.domain.root>>'",
-		"cinder.quota_classes": "class_name = 'default' AND updated_at IS NULL",
-		"cinder.volume_types":  "name = '__DEFAULT__'",
-		"cinder.workers":       "resource_type = 'SENTINEL'",
+		"keystone.project":        "id = '<<keystone.domain.root>>'",
+		"cinder.quota_classes":    "class_name = 'default' AND updated_at IS NULL",
+		"cinder.volume_types":     "name = '__DEFAULT__'",
+		"cinder.group_types":      "name = 'default_cgsnapshot_type'",
+		"cinder.group_type_specs": "`key` = 'consistent_group_snapshot_enabled'",
+		"cinder.workers":          "resource_type = 'SENTINEL'",
 		"neutron.securitygroupdefaultrules": "standard_attr_id IN " +
 			"(SELECT id FROM neutron.standardattributes WHERE description LIKE 'Legacy default SG rule%')",
 		"neutron.standardattributes": "description LIKE 'Legacy default SG rule%'",
