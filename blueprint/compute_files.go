@@ -116,6 +116,7 @@ func (c *Cloud) ComputeBundle(n Node, secrets Secrets) Bundle {
 	b.Edits = append(b.Edits,
 		bundleINI(novaConf, "root:nova", 0o640, s.novaClientSettings(), removeDatabase("api_database"), removeDatabase("database")),
 		s.hypervisorFile(),
+		novaStartTimeout(),
 		bundleINI(neutronConf, "root:neutron", 0o640, s.bus(), removeDatabase("database")))
 	b.Edits = append(b.Edits, s.computeNetworkFiles()...)
 	b.Edits = append(b.Edits, s.listenerFile(b.Units))

@@ -85,8 +85,11 @@ func nova(s *site) []File {
 	if s.Has(spice) {
 		f.Reads = append(f.Reads, s.resources(spiceService().agents())...)
 	}
+	timeout := novaStartTimeout().toFile()
+	timeout.allReaders = true // it needs no restart
 	// Debian's unit of the VNC console ends at once if the package's choice is another.
-	return append(s.uwsgi("nova"), f, lines("/etc/default/nova-consoleproxy", "root:root", 0o644, "=", in("", "NOVA_CONSOLE_PROXY_TYPE", "novnc")))
+	return append(s.uwsgi("nova"), f, timeout,
+		lines("/etc/default/nova-consoleproxy", "root:root", 0o644, "=", in("", "NOVA_CONSOLE_PROXY_TYPE", "novnc")))
 }
 
 func novaSteps(s *site) []Step {

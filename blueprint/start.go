@@ -10,6 +10,12 @@ import (
 // up after unloaded-timeout, which does not count the time spent waiting for a CPU.
 const pacedStart = "op start timeout=1800s op_meta unloaded-timeout=300s"
 
+// novaStartTimeout raises systemd's limit of 90 s for those of Nova's units that report when they are ready.
+func novaStartTimeout() BundleFile {
+	return BundleFile{Path: UnitOverrides + "nova-.service.d/openstack-start.conf", Owner: "root:root", Mode: 0o644,
+		Text: "[Service]\nTimeoutStartSec=1800\n", Then: reloadUnits()}
+}
+
 // withPacedStart replaces the start operation of version 0.1.0, unless the operator has changed it.
 func withPacedStart(e, want *cib.Elem) *cib.Elem {
 	have := e.Child("operations")
