@@ -73,7 +73,7 @@ func TestStartedServicesAreNotRepaired(t *testing.T) {
 	for _, step := range steps {
 		got = append(got, step.Migrates...)
 	}
-	if want := []string{"glance", "placement", "neutron", "cinder"}; !slices.Equal(got, want) {
+	if want := []string{"glance", "placement", "neutron", "cinder", "heat", "horizon"}; !slices.Equal(got, want) {
 		t.Errorf("may recreate %q, want %q", got, want)
 	}
 }
