@@ -49,6 +49,7 @@ func listCriticalChecks() []record {
 			"PDUs, or it only switches on."},
 		{DataAtRisk, ":RESOURCE", "After a node failure, the resource would continue on a [replica](#replicas) " +
 			"that is not replicating."},
+		{clientsBlocked, ":RESOURCE:NODE", "RabbitMQ has a memory or disk alarm, or queues without a majority."},
 		{commitsAtRisk, ":RESOURCE", "Commits would block after a node failure, or do so now, for lack of a " +
 			"[synchronous standby](workloads.md#postgresql-on-two-nodes)."},
 		{DeviceUnreachable, "", "A node is not connected to the quorum device."},

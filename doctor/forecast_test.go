@@ -39,6 +39,7 @@ func (c *cluster) reportReplicas(faults map[string]ops.Replica) {
 			if f, ok := faults[n.Name]; ok {
 				result = p.Result(f.State, "detail")
 				result.Settling, result.Delayed, result.Synchronous = f.Settling, f.Delayed, f.Synchronous
+				result.Blocked = f.Blocked
 			}
 			r.Replicas = append(r.Replicas, doctor.ReplicaResult{Primitive: p.Primitive, Layout: p.Layout, Replica: result})
 		}
@@ -82,6 +83,9 @@ func recoveryCases() []findingCase {
 	return []findingCase{
 		{"replicas are current", power + redis, func(c *cluster) { c.reportReplicas(nil) }, "", "ok"},
 		{"the next primary is broken", power + redis, replica("n1", ops.ReplicaBroken, false), "data-at-risk:dbs replica-broken:dbs:n1", "unknown"},
+		{"clients are blocked", power + redis, func(c *cluster) {
+			c.reportReplicas(map[string]ops.Replica{"n2": {State: ops.ReplicaCurrent, Blocked: "a disk alarm"}})
+		}, "clients-blocked:dbs:n2", "ok"},
 		{"another replica is broken", power + redis, replica("n2", ops.ReplicaBroken, false), "replica-broken:dbs:n2", "ok"},
 		{"the next primary is behind", power + redis, replica("n1", ops.ReplicaBehind, false), "replica-behind:dbs:n1", "unknown"},
 		{"the next primary cannot be queried", power + redis, replica("n1", ops.ReplicaUnknown, false), "replica-unverified:dbs:n1", "unknown"},

@@ -12,6 +12,8 @@ import (
 	"mainstay/status"
 )
 
+const clientsBlocked Check = "clients-blocked"
+
 // ReplicaResult is a member's last check of one of its instances.
 type ReplicaResult struct {
 	Primitive string
@@ -55,6 +57,11 @@ func (d *diagnosis) checkReplicas() {
 			continue
 		}
 		subject, name := r.Resource+":"+r.Node, fmt.Sprintf("the replica of %s on %s", r.Resource, r.Node)
+		if r.Blocked != "" {
+			d.report(clientsBlocked, subject, r.Resource+" blocks clients on "+r.Node+": "+r.Blocked,
+				"Requests wait until they time out.",
+				"Free the memory or disk space, or start the missing instances, then "+repeatChecks+".")
+		}
 		if r.IsBehindOnPurpose() {
 			d.note(ReplicaBehind, subject, name+" is delayed on purpose", "It is not suitable for a failover.")
 			continue

@@ -23,10 +23,13 @@ type Replica struct {
 	Node     string       `json:"node"`
 	State    ReplicaState `json:"state" enum:"current,behind,broken,unknown,unsupported" doc:"unknown if the check failed, unsupported if the agent has no check"`
 	Detail   string       `json:"detail,omitempty" doc:"reason why the replica is not current"`
-	Settling bool         `json:"settling,omitempty" doc:"the replica is not current, but too briefly or too soon after a change of roles to count as a fault"`
+	Settling bool         `json:"settling,omitempty" doc:"the replica is blocked or not current, but too briefly or too soon after a change of roles to count as a fault"`
 
 	Delayed     bool         `json:"delayed,omitempty" doc:"the server is configured to apply changes late"`
 	Synchronous *Synchronous `json:"synchronous,omitempty" doc:"what its commits wait for while it is the primary; absent if nothing, or if that is not known"`
+
+	Indispensable string `json:"indispensable,omitempty" doc:"what would lose its quorum if this instance stopped"`
+	Blocked       string `json:"blocked,omitempty" doc:"reason why clients wait although the server runs"`
 }
 
 // IsBehindOnPurpose reports whether the replica works, and lags as it is configured to.

@@ -98,7 +98,7 @@ func mayReplicate(r *resolve.Resource) bool {
 	case "clone":
 		return option.Promotable.Get(r.Meta())
 	default:
-		return r.Parent != nil && isPeerAgent(e.Get("provider")+":"+e.Get("type"))
+		return r.Parent != nil && isPeerAgent(cmp.Or(e.Get("provider"), e.Get("class"))+":"+e.Get("type"))
 	}
 }
 

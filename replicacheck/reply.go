@@ -26,6 +26,7 @@ func (p Probe) Interpret(reply string) ops.Replica {
 	}
 	r := p.combine(ops.ReplicaState(s.State), s.Detail)
 	r.Delayed = s.Delayed && p.Primary == ""
+	r.Indispensable, r.Blocked = s.Indispensable, s.Blocked
 	if s.Needed > 0 && !p.ManagesSync {
 		r.Synchronous = &ops.Synchronous{Needed: s.Needed, Eligible: s.Eligible, External: s.External}
 	}

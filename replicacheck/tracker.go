@@ -41,7 +41,7 @@ func (t *Tracker) Record(p Probe, r ops.Replica, now time.Time) {
 	if p.Layout != t.probe.Layout {
 		t.layoutSince, t.faultSince = now, time.Time{}
 	}
-	if r.State == ops.ReplicaCurrent || r.State == ops.ReplicaUnsupported || r.IsBehindOnPurpose() {
+	if r.State == ops.ReplicaCurrent && r.Blocked == "" || r.State == ops.ReplicaUnsupported || r.IsBehindOnPurpose() {
 		t.faultSince = time.Time{}
 	} else {
 		if t.faultSince.IsZero() {
@@ -57,7 +57,8 @@ func (t *Tracker) Record(p Probe, r ops.Replica, now time.Time) {
 	if r.Settling {
 		pause = settlingPause
 	}
-	if p.findWorkload().Costly {
+	// The end of a shortage must be noticed soon, because it holds up maintenance.
+	if p.findWorkload().Costly && (r.Settling || r.Blocked == "" && r.Indispensable == "") {
 		pause *= costlyFactor
 	}
 	t.probe, t.result, t.due = p, r, now.Add(pause)

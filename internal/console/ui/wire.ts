@@ -572,6 +572,8 @@ export interface Replica {
   settling?: boolean
   delayed?: boolean
   synchronous?: Synchronous | null
+  indispensable?: string
+  blocked?: string
 }
 
 export interface NodeLoss {

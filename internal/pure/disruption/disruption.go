@@ -117,6 +117,7 @@ func Admit(s Step, f Facts) []Obstacle {
 	a.checkQuorum()
 	a.checkReplicas()
 	a.checkMajorities()
+	a.checkIndispensable()
 	a.checkRejoin()
 	a.checkFindings()
 	return a.obstacles

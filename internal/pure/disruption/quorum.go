@@ -68,6 +68,20 @@ func (a *admission) checkMajorities() {
 	}
 }
 
+// checkIndispensable protects the parts of a workload that vote separately, such as quorum queues. They
+// may have fewer members than the resource has instances.
+func (a *admission) checkIndispensable() {
+	for _, r := range a.Replicas {
+		key := "majority:" + r.Resource
+		if r.Indispensable == "" || r.Node != a.step.Node || !a.step.affects(r.Resource) || a.step.Target != "" ||
+			slices.ContainsFunc(a.obstacles, func(o Obstacle) bool { return o.Key == key }) {
+			continue
+		}
+		a.add(Obstacle{Cause: Majority, Key: key, Remedy: "start or repair its other instances, or add replicas",
+			Problem: fmt.Sprintf("%s is needed on %s: %s", r.Resource, r.Node, r.Indispensable)})
+	}
+}
+
 // countNeeded returns how many members a resource needs for its quorum, or 0 if it has none.
 func countNeeded(r *status.Resource, promotable bool, members int) int {
 	if r.Kind == status.Primitive {

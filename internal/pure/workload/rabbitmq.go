@@ -3,6 +3,7 @@ package workload
 import (
 	"cmp"
 	"fmt"
+	"strings"
 )
 
 // RabbitMQ is a cluster of brokers.
@@ -20,6 +21,8 @@ func rabbitMQ() Workload {
 				check: checkRabbitMQ, login: login, watch: watchRabbitMQ},
 			{Providers: from("heartbeat", "rabbitmq"), Type: "rabbitmq-server-ha", Timing: millis(8000, 4000, 500, 2000),
 				check: checkRabbitMQ, login: login},
+			{Providers: from("systemd"), Type: "rabbitmq-server", Timing: millis(5000, 3000, 300, 0), Peers: true,
+				check: checkRabbitMQ, login: login},
 		},
 		MajorityFrom:   3,
 		Processes:      []string{"beam.smp"},
@@ -27,7 +30,7 @@ func rabbitMQ() Workload {
 		Queries:        []string{rabbitStatus},
 		Costly:         true, // its client starts an Erlang VM
 		units:          unitsUnlessMoved("mnesia_base", []string{"/var/lib/rabbitmq/mnesia"}, "rabbitmq-server.service"),
-		interpret:      func(f fields, peers Peers) Status { return newStatus(f.rabbitMQ(peers.Serving)) },
+		interpret:      interpretRabbitMQ,
 		client: clientTest{
 			request:   "AMQP\x00\x00\x09\x01", // the reply is the method Connection.Start
 			interpret: expect("\x00\x0a\x00\x0a", ClientResult{Answered, "an AMQP greeting (publishing is not tested)"}),
@@ -36,11 +39,30 @@ func rabbitMQ() Workload {
 }
 
 // rabbitStatus allows for versions: list_running is new in 3.12, and 4.0 has no mirrored queues.
+//
+// It counts the local quorum queues and streams by their margin: the working replicas beyond a majority.
+// A queue must be short twice, because its replicas are created and deleted one after another.
 const rabbitStatus = `Running = try rabbit_nodes:list_running()
   catch error:undef -> rabbit_mnesia:cluster_nodes(running) end,
 Pids = fun(Get, Q) -> case catch amqqueue:Get(Q) of L when is_list(L) -> L; _ -> [] end end,
 Stale = [P || Q <- rabbit_amqqueue:list(),
   P <- Pids(get_slave_pids, Q) -- Pids(get_sync_slave_pids, Q), node(P) =:= node()],
+Short = fun() ->
+  {Replies, _} = rpc:multicall(Running, rabbit_quorum_queue, all_replica_states, [], 5000),
+  States = maps:from_list([R || {_, #{}} = R <- Replies]),
+  Votes = fun(Q, N) -> case {amqqueue:get_type(Q), maps:find(N, States)} of
+    {_, error} -> false;
+    {rabbit_quorum_queue, {ok, S}} -> lists:member(maps:get(element(1, amqqueue:get_pid(Q)), S, absent),
+      [leader, follower, candidate, pre_vote, await_condition]);
+    _ -> true end end,
+  [{amqqueue:get_name(Q), Margin} || Q <- rabbit_amqqueue:list(),
+    #{nodes := Members} <- [amqqueue:get_type_state(Q)], lists:member(node(), Members),
+    Margin <- [length([N || N <- Members, Votes(Q, N)]) - length(Members) div 2 - 1],
+    Margin < 0 orelse Margin =:= 0 andalso length(Members) > 2 andalso Votes(Q, node())] end,
+Lasting = case Short() of [] -> []; First -> timer:sleep(1000), First -- (First -- Short()) end,
+[io:format("~s_alarm:1~n", [What]) || {{resource_limit, What, N}, _} <- rabbit_alarm:get_alarms(), N =:= node()],
+io:format("critical:~b~nminority:~b~n",
+  [length([Q || {Q, 0} <- Lasting]), length([Q || {Q, Margin} <- Lasting, Margin < 0])]),
 io:format("running:~b~npartitions:~b~nunsynchronized:~b~n",
   [length(Running), length(rabbit_node_monitor:partitions()), length(Stale)]).`
 
@@ -50,6 +72,24 @@ func checkRabbitMQ(x Instance) (Check, bool) {
 	}
 	server := Server{Client: cmp.Or(x.Params["ctl"], "/usr/sbin/rabbitmqctl")}
 	return Check{Kind: RabbitMQ, Server: server, Serving: x.Active}, true
+}
+
+func interpretRabbitMQ(f fields, peers Peers) Status {
+	s := newStatus(f.rabbitMQ(peers.Serving))
+	if n := f.number("critical"); n > 0 {
+		s.Indispensable = fmt.Sprintf("%d of its queues would lose their majority", n)
+	}
+	var causes []string
+	for _, what := range []string{"memory", "disk"} {
+		if f.number(what+"_alarm") > 0 {
+			causes = append(causes, "a "+what+" alarm blocks the publishers on all brokers")
+		}
+	}
+	if n := f.number("minority"); n > 0 {
+		causes = append(causes, fmt.Sprintf("there is no majority for %d of its queues", n))
+	}
+	s.Blocked = strings.Join(causes, "; ")
+	return s
 }
 
 func (f fields) rabbitMQ(serving int) (State, string) {

@@ -85,6 +85,9 @@ type Status struct {
 	Detail  string
 	Delayed bool // it is configured to apply changes late
 
+	Indispensable string // what would lose its quorum without this server
+	Blocked       string // why clients wait, although the server runs
+
 	// As a primary, it completes a commit only when Needed standbys have confirmed it.
 	Needed   int
 	Eligible []string // the standbys that count; empty for all

@@ -51,7 +51,7 @@ type Workload struct {
 	client    clientTest
 }
 
-// Agent is an OCF agent that runs a workload.
+// Agent is an OCF agent that runs a workload, or a unit with the provider "systemd".
 type Agent struct {
 	Providers []string
 	Type      string
