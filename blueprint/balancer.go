@@ -116,8 +116,7 @@ func (s *site) balanceNodes() string {
 // Their queues for answers are then on a machine that does not die without them.
 func (s *site) broker(b *strings.Builder) {
 	fmt.Fprintf(b, "\nlisten openstack-broker from openstack\n  bind 127.0.0.1:5672\n  mode tcp\n  option tcplog\n  timeout client %s\n  timeout server %[1]s\n", sessions)
-	fmt.Fprintf(b, "  default-server check inter 1s fall 2 rise 2 on-marked-down shutdown-sessions%s\n",
-		s.brokerCheckOptions())
+	s.writeBrokerCheck(b)
 	for _, n := range s.Nodes {
 		role := " backup"
 		if n.Name == s.node.Name {

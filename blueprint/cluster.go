@@ -38,6 +38,7 @@ func (c *Cloud) Cluster(wait bool) string {
 	w.all = append(w.all, KeysResource)
 	c.topology().writeResources(w)
 	w.orderAfterCertificates()
+	w.writeHealthChecks()
 	w.watchLink()
 	var not []string
 	for _, n := range c.Nodes {

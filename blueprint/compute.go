@@ -190,6 +190,7 @@ func (w *writer) writeComputeServices(h computeHosts) {
 			w.line("order computes-after-haproxy Optional: %s ( %s %s )", proxy, helpers, ComputeResource)
 			helpers += " " + proxy
 		}
+		helpers += " " + clone(computeHealth, healthAgent)
 		w.line("location %s { %s } resource-discovery=never rule -inf: %s", remotesOnly, helpers, formatOtherThan(h.remote))
 		w.line("location computes-with-settings { %s %s } resource-discovery=never rule -inf: #kind eq remote and not_defined %s", helpers, ComputeResource, ComputeAttribute)
 	}
@@ -225,7 +226,7 @@ func (c *Cloud) StartComputes() []Step {
 	ids := []string{ComputeResource, Evacuator}
 	if len(h.remote) > 0 {
 		_, agent, _ := c.networkAgent()
-		ids = append(ids, agent+"-clone")
+		ids = append(ids, agent+"-clone", ComputeHealthResource)
 		if c.proxiesBroker() {
 			ids = append(ids, computeProxy+"-clone")
 		}

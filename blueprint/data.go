@@ -45,8 +45,10 @@ func brokerFiles(s *site) []File {
 	settings := append(s.brokerListener(), in("", "load_definitions", brokerDefinitions,
 		"distribution.listener.interface", at)...)
 	out := []File{
-		lines("/etc/rabbitmq/rabbitmq-env.conf", "root:root", 0o644, "=", in("", "USE_LONGNAME", "true", "NODENAME", "rabbit@"+at)),
-		lines("/etc/rabbitmq/rabbitmq.conf", "root:rabbitmq", 0o640, " = ", settings, s.topology().brokerSettings(), s.permitClassicQueues(), s.hastenFailureDetection()),
+		lines("/etc/rabbitmq/rabbitmq-env.conf", "root:root", 0o644, "=",
+			in("", "USE_LONGNAME", "true", "NODENAME", "rabbit@"+at), s.queueSizeSettings()),
+		lines("/etc/rabbitmq/rabbitmq.conf", "root:rabbitmq", 0o640, " = ", settings, s.topology().brokerSettings(),
+			s.permitClassicQueues(), s.hastenFailureDetection(), quietBrokerChecks()),
 		whole(brokerDefinitions, "root:rabbitmq", 0o640, s.definitions()),
 	}
 	return slices.Concat(s.secureDistribution(out[0]), out[1:], portMapperFiles(s), s.topology().brokerStorageFiles(s))

@@ -5,6 +5,7 @@ package blueprint
 func (c *Cloud) databaseComponent() Component {
 	return Component{
 		Name:      "mariadb",
+		Checks:    databaseChecks(c.topology().databaseAgent()),
 		Listeners: c.databaseListeners(),
 		State:     declareState(NodeFiles, "/etc/mysql/conf.d", "/etc/mysql/mariadb.conf.d"),
 	}
@@ -13,6 +14,7 @@ func (c *Cloud) databaseComponent() Component {
 func (c *Cloud) brokerComponent() Component {
 	return Component{
 		Name:        "rabbitmq",
+		Checks:      brokerChecks(),
 		Listeners:   c.brokerListeners(),
 		State:       declareState(NodeFiles, "/etc/rabbitmq"),
 		Credentials: brokerCredentials(),
@@ -22,6 +24,7 @@ func (c *Cloud) brokerComponent() Component {
 func (c *Cloud) cacheComponent() Component {
 	return Component{
 		Name:      "memcached",
+		Checks:    cacheChecks(),
 		Listeners: cacheListeners(),
 		State:     declareState(NodeFiles, "/etc/memcached.conf"),
 	}
@@ -30,6 +33,7 @@ func (c *Cloud) cacheComponent() Component {
 func (c *Cloud) balancerComponent() Component {
 	return Component{
 		Name:      "haproxy",
+		Checks:    balancerChecks(),
 		Listeners: c.balancerListeners(),
 		State:     declareState(NodeFiles, Balancer),
 	}
@@ -38,6 +42,7 @@ func (c *Cloud) balancerComponent() Component {
 func (c *Cloud) ovnComponent() Component {
 	return Component{
 		Name:      "ovn",
+		Checks:    ovnChecks(),
 		Listeners: ovnListeners(),
 		State:     listOVNState(),
 	}
@@ -46,6 +51,7 @@ func (c *Cloud) ovnComponent() Component {
 func (c *Cloud) libvirtComponent() Component {
 	return Component{
 		Name:      "libvirt",
+		Checks:    libvirtChecks(),
 		Listeners: c.libvirtListeners(),
 		State:     declareState(NodeFiles, "/var/lib/nova/compute_id"),
 	}

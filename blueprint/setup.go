@@ -41,6 +41,7 @@ func (c *Cloud) Setup(secrets Secrets) []Step {
 	grants := Step{Title: "create the databases and database users", Command: []string{"mariadb"}, Input: s.grants(), Early: true}
 	grants.Tries = databaseTries
 	out := append([]Step{{Title: "the distribution of keys and certificates", Start: []string{KeysResource}}}, c.topology().startData(grants)...)
+	out = append(out, StartHealthChecks())
 	for _, p := range c.chosen() {
 		if p.steps != nil {
 			for _, step := range p.steps(s) {

@@ -15,7 +15,8 @@ func TestQueuesAndAlarms(t *testing.T) {
 	if r := p.Interpret("critical:2\nminority:0" + rest); r.Indispensable == "" || r.Blocked != "" {
 		t.Errorf("queues without a spare replica: %+v", r)
 	}
-	for line, want := range map[string]string{"disk_alarm:1": "disk", "memory_alarm:1": "memory", "minority:2": "for 2"} {
+	causes := map[string]string{"disk_alarm:1": "disk", "memory_alarm:1": "memory", "minority:2": "for 2"}
+	for line, want := range causes {
 		var tracker replicacheck.Tracker
 		for _, at := range []time.Time{now, now.Add(time.Minute)} {
 			tracker.Record(p, p.Interpret("critical:0\n"+line+rest), at)

@@ -104,7 +104,7 @@ func (g *rig) checkComputeIsolation(t *testing.T) {
 			}
 		}
 	}
-	if slices.Sort(known); !slices.Equal(known, []string{"compute-haproxy", "compute-openvswitch-agent", "nova-compute"}) {
+	if slices.Sort(known); !slices.Equal(known, []string{"compute-haproxy", "compute-health", "compute-openvswitch-agent", "nova-compute"}) {
 		t.Errorf("the cluster has run or probed these resources on a compute node: %q", known)
 	}
 }

@@ -53,8 +53,8 @@ func loadStorage(t *testing.T, g *rig) {
 		}
 		g.does(t, n.Name, "sync")
 	}
-	text := regexp.MustCompile(`(?m)^(primitive (keys|rabbitmq|memcached|keystone)|clone keys-clone|order controller-after-keys) .*\n`).ReplaceAllString(cloud.Cluster(false), "")
-	text = strings.NewReplacer(" rabbitmq memcached keystone", "", "keys-clone ", "").Replace(text)
+	text := regexp.MustCompile(`(?m)^(primitive (keys|health|rabbitmq|memcached|keystone)|clone (keys|health)-clone|order controller-after-keys) .*\n`).ReplaceAllString(cloud.Cluster(false), "")
+	text = strings.NewReplacer(" rabbitmq memcached keystone", "", "keys-clone ", "", "health-clone ", "").Replace(text)
 	g.load(t, regexp.MustCompile(`timeout=\d+s`).ReplaceAllString(text, "timeout=600s")+"primitive power stonith:fence_playground\n")
 }
 

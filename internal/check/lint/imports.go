@@ -31,7 +31,7 @@ func pureLayers() order {
 		{"internal/pure/primary"},
 		{"ring", "group", "quorum", "qdevice", "replica", "sched", "transit", "lrm", "fence", "attr", "alert", "availability",
 			"sbd", "ticket", "drbd", "galera", "ovndb", "intent", "view", "blueprint", "heartbeat"},
-		{"control", "internal/pure/cloudbackup"},
+		{"control", "internal/pure/failreport", "internal/pure/hang", "internal/pure/cloudbackup"},
 		{"internal/pure/forecast"},
 		{"internal/pure/disruption"},
 		{"cpg", "replicacheck", "lockspace"},

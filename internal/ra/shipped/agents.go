@@ -94,6 +94,7 @@ func defineAgents() []definition {
 		dutyAgents(),
 		evacuationAgents(),
 		galeraAgents(),
+		healthAgents(),
 		hostingAgents(),
 		legacyAgents(),
 		ovnAgents(),
@@ -175,7 +176,7 @@ func (a Agent) Run(ctx context.Context, call Call, op string) agent.Code {
 	if op == "meta-data" {
 		_, err = call.Out.Write(a.definition.metadata(a.Type))
 	} else if operation := findOperation(a.definition.open(r), op); operation != nil {
-		err = operation(ctx)
+		err = r.excuseFailure(operation(ctx))
 	} else {
 		err = failf(agent.Unimplemented, "%s does not support operation %q", a.Type, op)
 	}

@@ -182,6 +182,7 @@ func (dep *Deployer) updateCluster(ctx context.Context, s *site, last []blueprin
 	// A release or a description can add resources that need no first-start step.
 	steps := []blueprint.Step{{Title: "the distribution of keys and certificates", Start: []string{blueprint.KeysResource}}, s.cloud.UpdateCatalog(s.secrets)}
 	steps = slices.Concat(s.cloud.SetBrokerPassword(s.secrets), steps, s.cloud.StartAdded(s.runs))
+	steps = append(steps, blueprint.StartHealthChecks())
 	if !s.cloud.Passive {
 		if err := dep.updateBrokerMembers(ctx, s); err != nil {
 			return err

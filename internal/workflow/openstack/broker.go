@@ -39,8 +39,8 @@ func awaitBrokerDepartures(ctx context.Context, wanted []string, timeout time.Du
 	}
 }
 
-// updateBrokerMembers makes RabbitMQ forget removed controllers, and gives each quorum queue three
-// replicas again. Without this, the queues would not survive the next failure.
+// updateBrokerMembers makes RabbitMQ forget removed controllers, and gives each quorum queue enough
+// replicas. Without this, the queues would not survive the next failure.
 func (dep *Deployer) updateBrokerMembers(ctx context.Context, s *site) error {
 	if !slices.Contains(dep.activeOn(s.root, blueprint.BrokerResource), s.node.Name) {
 		dep.Warn("RabbitMQ does not run on this node, so its members were not checked",
@@ -65,31 +65,8 @@ func (dep *Deployer) updateBrokerMembers(ctx context.Context, s *site) error {
 			}
 		}
 	}
-	return dep.growQueues(ctx, slices.DeleteFunc(wanted, func(member string) bool { return !slices.Contains(cluster.Running, member) }))
-}
-
-func (dep *Deployer) growQueues(ctx context.Context, running []string) error {
-	type queue struct {
-		Type    string
-		Members json.RawMessage // a list, but only for quorum queues
-	}
-	var queues []queue
-	if err := runBrokerTool(ctx, &queues, "rabbitmqctl", "list_queues", "type", "members"); err != nil {
-		return err
-	}
-	for _, member := range running {
-		needed := slices.ContainsFunc(queues, func(q queue) bool {
-			var replicas []string
-			return q.Type == "quorum" && json.Unmarshal(q.Members, &replicas) == nil && len(replicas) < 3 && !slices.Contains(replicas, member)
-		})
-		if needed {
-			dep.Infof("add replicas of the quorum queues to %s", member)
-			if err := runBrokerTool(ctx, nil, "rabbitmq-queues", "grow", member, "all"); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
+	running := slices.DeleteFunc(wanted, func(member string) bool { return !slices.Contains(cluster.Running, member) })
+	return dep.growQueues(ctx, running, s.cloud.QueueReplicas())
 }
 
 // runBrokerTool runs a command of RabbitMQ, and decodes its output unless result is nil.

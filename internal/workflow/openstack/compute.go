@@ -144,7 +144,7 @@ func (dep *Deployer) applyComputes(ctx context.Context, s *site, file string) er
 	if err != nil {
 		return err
 	}
-	changed := len(s.addedHosts) > 0
+	changed := len(s.addedHosts) > 0 || len(s.cloud.Computes) > 0 && !s.runs(blueprint.ComputeHealthResource)
 	for _, n := range s.listOutdated() {
 		if !slices.ContainsFunc(cluster.Nodes, func(m status.Node) bool { return m.Name == n.Name && m.Online }) {
 			dep.Warn(fmt.Sprintf("the compute node %s is offline and did not receive its settings", n.Name),

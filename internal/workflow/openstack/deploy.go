@@ -184,10 +184,7 @@ func (dep *Deployer) Setup(ctx context.Context, file string, o Options) error {
 		return failure.Newf(failure.NotConfigured, "the OpenStack resources are not configured in the cluster yet").
 			WithRemedy("run \"mainstay openstack apply --all %s\"", file)
 	}
-	// A cloud that an earlier release applied has no resource for its keys.
-	steps := slices.DeleteFunc(s.cloud.Setup(s.secrets), func(step blueprint.Step) bool {
-		return slices.Contains(step.Start, blueprint.KeysResource) && intent.Resource(s.root, blueprint.KeysResource) == nil
-	})
+	steps := s.omitNewResources(s.cloud.Setup(s.secrets))
 	if err := dep.reprobe(ctx, s, steps); err != nil {
 		return err
 	}
@@ -215,4 +212,19 @@ func (dep *Deployer) recordDescription(s *site) {
 	if err := hostfs.Save(dep.statePath(node.CloudFile), s.text, 0o600); err != nil {
 		dep.Warnf("backups of this node will not contain the cloud description: %v", err)
 	}
+}
+
+// omitNewResources leaves out the resources that a cloud lacks if an earlier release applied it.
+func (s *site) omitNewResources(steps []blueprint.Step) (kept []blueprint.Step) {
+	added := []string{blueprint.KeysResource, blueprint.HealthResource, blueprint.ComputeHealthResource}
+	for _, step := range steps {
+		starts := len(step.Start) > 0
+		step.Start = slices.DeleteFunc(step.Start, func(id string) bool {
+			return slices.Contains(added, id) && intent.Resource(s.root, id) == nil
+		})
+		if !starts || len(step.Start) > 0 {
+			kept = append(kept, step)
+		}
+	}
+	return kept
 }
