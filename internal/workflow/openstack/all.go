@@ -116,7 +116,7 @@ func (dep *Deployer) applyCloud(ctx context.Context, s *site, nodes []string, fi
 	if err := dep.checkComputes(ctx, s); err != nil {
 		return failure.From(err).WithOutcome("nothing was changed")
 	}
-	if s.secrets.Seed, err = dep.loadSeed(ctx, s, o, true); err != nil {
+	if err := dep.loadSeedAndCertificates(ctx, s, o, true); err != nil {
 		return err
 	}
 	if err := dep.Client().Tell(ctx, ops.KeepSecrets{}); err != nil { // for a controller that has just joined

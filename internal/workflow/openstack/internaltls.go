@@ -58,8 +58,12 @@ func (s *site) hasEarlierCloud() bool {
 	return strings.HasPrefix(url, "mysql") || hostfs.Exists(s.path("/var/lib/mysql/keystone"))
 }
 
-// loadCertificates finds out what the node's certificate files should contain.
-func (s *site) loadCertificates() (err error) {
+// loadSeedAndCertificates keeps the two consistent. Until a seed exists, the CA is a placeholder
+// whose key anyone can derive.
+func (dep *Deployer) loadSeedAndCertificates(ctx context.Context, s *site, o Options, create bool) (err error) {
+	if s.secrets.Seed, err = dep.loadSeed(ctx, s, o, create); err != nil {
+		return err
+	}
 	if s.secrets.Certificates, err = s.keys.Certificates(s.secrets.Seed, s.settings); err != nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"time"
 
 	"mainstay/blueprint"
 	"mainstay/cib"
@@ -62,5 +63,23 @@ func TestInternalTLSChoice(t *testing.T) {
 		if got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
+	}
+}
+
+// The first "apply --all" loads its site before the seed exists, and later sends its CA to the compute nodes.
+func TestNewSeedReplacesPlaceholderAuthority(t *testing.T) {
+	dir := t.TempDir()
+	s := &site{below: dir, keys: cloudkeys.Node{Root: dir, Secrets: "secrets", Now: time.Now()}}
+	s.cloud, _ = blueprint.Parse([]byte(blueprint.Example+"internal_tls: yes\n"), "")
+	s.node = s.cloud.Nodes[0]
+	dep := New(workflow.Env{Progress: func(workflow.Event) {}}, nil)
+	load := func(create bool) string {
+		if err := dep.loadSeedAndCertificates(t.Context(), s, Options{}, create); err != nil {
+			t.Fatal(err)
+		}
+		return s.secrets.Certificates[blueprint.InternalAuthority]
+	}
+	if placeholder, first, later := load(false), load(true), load(false); first == placeholder || first != later {
+		t.Error("the first apply does not use the CA of its new seed")
 	}
 }

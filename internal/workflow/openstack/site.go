@@ -166,10 +166,7 @@ func (dep *Deployer) loadSite(ctx context.Context, file string, o Options, draw 
 	if err := dep.loadPasswords(s); err != nil {
 		return nil, err
 	}
-	if s.secrets.Seed, err = dep.loadSeed(ctx, s, o, draw); err != nil {
-		return nil, err
-	}
-	if err := s.loadCertificates(); err != nil {
+	if err := dep.loadSeedAndCertificates(ctx, s, o, draw); err != nil {
 		return nil, err
 	}
 	if err := dep.resolveStorage(s, file); err != nil {
