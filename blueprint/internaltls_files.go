@@ -103,21 +103,38 @@ func (c *Cloud) secureDistribution(environment File) []File {
 	if !c.InternalTLS {
 		return []File{environment}
 	}
-	const path = "/etc/rabbitmq/openstack-distribution.config"
-	const arguments = "-proto_dist inet_tls -ssl_dist_optfile " + path
 	common := fmt.Sprintf("{cacertfile, %q}, {certfile, %q}, {verify, verify_peer}", InternalAuthority, BrokerCertificate)
 	options := fmt.Sprintf("[{server, [%s, {fail_if_no_peer_cert, true}]},\n {client, [%[1]s]}].\n", common)
-	return []File{whole(path, "root:root", 0o644, options), amend(environment, func(f *ini) {
-		for _, key := range []string{"SERVER_ADDITIONAL_ERL_ARGS", "CTL_ERL_ARGS"} {
+	return []File{whole(distributionOptions, "root:root", 0o644, options), amend(environment, func(f *ini) {
+		for _, key := range listDistributionKeys() {
 			if value, _ := f.get("", "RABBITMQ_"+key); value != "" { // it takes precedence
 				key = "RABBITMQ_" + key
 			}
-			if value, _ := f.get("", key); !strings.Contains(value, arguments) {
-				// The shell joins adjacent strings, however the operator has quoted theirs.
-				f.set("", key, `"`+arguments+` "`+value, "=")
-			}
+			value, _ := f.get("", key)
+			f.set("", key, addDistributionTLS(value), "=")
 		}
 	})}
+}
+
+const distributionOptions = "/etc/rabbitmq/openstack-distribution.config"
+
+func listDistributionKeys() []string { return []string{"SERVER_ADDITIONAL_ERL_ARGS", "CTL_ERL_ARGS"} }
+
+func addDistributionTLS(value string) string {
+	const arguments = "-proto_dist inet_tls -ssl_dist_optfile " + distributionOptions
+	if strings.Contains(value, arguments) {
+		return value
+	}
+	return `"` + arguments + ` "` + value // the shell joins adjacent strings, however the operator has quoted theirs
+}
+
+// keepDistributionTLS completes Erlang arguments from the description. Without TLS, a broker could
+// reach neither its peers nor its tools.
+func (c *Cloud) keepDistributionTLS(x Custom) Custom {
+	if c.InternalTLS && slices.Contains(listDistributionKeys(), strings.TrimPrefix(x.Key, "RABBITMQ_")) {
+		x.Value = addDistributionTLS(x.Value)
+	}
+	return x
 }
 
 // encryptCachedTokens keeps a client of memcached from reading or forging a token's validation.

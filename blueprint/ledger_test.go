@@ -178,6 +178,47 @@ func TestEditsByHand(t *testing.T) {
 	}
 }
 
+func TestEditsOfGeneratedText(t *testing.T) {
+	unit := unitFile("a.service", "[Service]\nUser=a\nNice=1\n")
+	part := block(Balancer, "root:root", 0o644, "", "retries 3")
+	for _, c := range []struct {
+		file       File
+		have, want string
+	}{
+		{unit, generated + "[Service]\r\nUser=a\r\n", "[]"},
+		{unit, generated + "[Service]\nUser=b\n", "[line 3]"},
+		{part, "own\n" + blockBegins + "\n" + firstReleaseLines + "retries 3\nretries 3\n" + blockEnds, "[line 5]"},
+	} {
+		if r, err := (Ledger{}).Revise(c.file, c.have, true); err != nil || fmt.Sprint(r.Replaced) != c.want {
+			t.Errorf("%q: replaced %v, %v; want %s", c.have, r.Replaced, err, c.want)
+		}
+	}
+	ledger := Ledger{Balancer: {Written: map[string][]string{wholeText: {digestValue("retries 3")}}}}
+	if r, err := ledger.Revise(part, blockBegins+"\n"+blockEnds, false); err != nil || r.Edited != nil {
+		t.Errorf("an emptied block is refused: %v, %v", r.Edited, err)
+	}
+}
+
+func TestReplacedPasswordIsHidden(t *testing.T) {
+	const name = "[filter:authtoken] password"
+	if got := new(Revision).describe(name, "old"); got != name+" = "+hidden {
+		t.Error(got)
+	}
+}
+
+func TestOwnErlangArgumentsKeepTLS(t *testing.T) {
+	const path, secure = "/etc/rabbitmq/rabbitmq-env.conf", "internal_tls: yes\n"
+	for _, key := range []string{"SERVER_ADDITIONAL_ERL_ARGS", "RABBITMQ_CTL_ERL_ARGS"} {
+		h := newTestHost(t, "node1")
+		before := h.apply(secure)[path].Want
+		h.apply(secure + "settings " + path + " {\n" + key + "='+S 2'\n}")
+		h.expect(path, "", key, `"-proto_dist inet_tls -ssl_dist_optfile `+distributionOptions+` "'+S 2'`)
+		if after := h.apply(secure)[path].Want; after != before {
+			t.Errorf("after the removal of %s:\n%s", key, after)
+		}
+	}
+}
+
 func TestInterruptedRevisionIsNoEdit(t *testing.T) {
 	for _, written := range []bool{false, true} {
 		h := newTestHost(t, "node1")

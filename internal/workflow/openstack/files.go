@@ -181,7 +181,9 @@ func (dep *Deployer) writeFiles(ctx context.Context, s *site) error {
 			changed = append(changed, f.Path)
 		}
 	}
-	dep.warnOfReplaced(s)
+	if err := dep.saveReplaced(s); err != nil {
+		return err
+	}
 	if err := s.saveLedger(false); err != nil {
 		return err
 	}

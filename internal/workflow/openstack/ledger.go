@@ -89,6 +89,7 @@ func (s *site) checkRevisions(ctx context.Context, o Options) error {
 	return failure.Newf(failure.Unsafe, "apply would revert these edits, so nothing was changed:\n  %s",
 		strings.Join(edited, "\n  ")).
 		WithRemedy("to keep a value, add it to the description in a section \"settings FILE { ... }\"; " +
+			"to keep other text, move it to a drop-in or out of the generated part; " +
 			"to discard an edit, delete the line or the generated text from the file")
 }
 
@@ -102,20 +103,26 @@ func (f cloudFile) isWorldReadable() bool {
 	return f.Mode&0o004 != 0
 }
 
-// warnOfReplaced names the values that apply replaces, although it may not have written them.
-func (dep *Deployer) warnOfReplaced(s *site) {
+// saveReplaced warns of the values that apply replaces although it may not have written them, and keeps
+// a copy of their files.
+func (dep *Deployer) saveReplaced(s *site) error {
 	for _, f := range s.files {
 		replaced := slices.Concat(f.revision.Edited, f.revision.Replaced)
 		if len(replaced) == 0 {
 			continue
 		}
+		saved := s.path(filepath.Join(filepath.Dir(ledgerFile), "replaced", f.Path))
+		if err := savePrivate(saved, []byte(f.have)); err != nil {
+			return err
+		}
 		e := workflow.Event{Level: workflow.Warning, Subject: f.path, Text: "replacing " + strings.Join(replaced, "; "),
-			Remedy: "if you set this by hand and still need it, put it in the description"}
+			Remedy: "if you set this by hand and still need it, see the previous file in " + saved}
 		if s.isCompute() { // "apply --all" relays no other level
 			e.Level, e.Text = workflow.Info, "warning: "+e.Text
 		}
 		dep.Progress(e)
 	}
+	return nil
 }
 
 // saveLedger runs before and after the files are written, so that an interrupted apply does not
@@ -140,7 +147,12 @@ func (s *site) saveLedger(written bool) error {
 	if have, _ := bounded.ReadFile(path); bytes.Equal(have, text) || len(ledger)+len(s.ledger) == 0 {
 		return nil
 	}
-	if err = makeDirectory(filepath.Dir(path), 0o700); err == nil || errors.Is(err, fs.ErrExist) {
+	return savePrivate(path, text)
+}
+
+func savePrivate(path string, text []byte) error {
+	err := makeDirectory(filepath.Dir(path), 0o700)
+	if err == nil || errors.Is(err, fs.ErrExist) {
 		err = hostfs.Save(path, text, 0o600)
 	}
 	if err != nil {
