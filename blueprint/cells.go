@@ -8,13 +8,14 @@ import (
 // cellTemplates replaces the URLs in Nova's cell mappings with templates, which each process of Nova
 // fills from its nova.conf. It leaves the cells on other servers alone, and does nothing before Nova
 // has its tables (error 1146). The database's URL has no port, which Nova would render as "None".
+// map_cell0 stores the password without escapes, so it can contain "@".
 const cellTemplates = `DELIMITER $$
 BEGIN NOT ATOMIC
 DECLARE EXIT HANDLER FOR 1146 BEGIN END;
 UPDATE nova_api.cell_mappings
-  SET database_connection = REGEXP_REPLACE(database_connection, '^[^@]*@[^/]*/([^?]*).*',
+  SET database_connection = REGEXP_REPLACE(database_connection, '^.*@[^/]*/([^?]*).*',
     '{scheme}://{username}:{password}@{hostname}/\\1?{query}')
-  WHERE database_connection REGEXP '^mysql[+]pymysql://nova:[^@]*@(%[1]s)(:3306)?/nova(_cell0)?([?]|$)';
+  WHERE database_connection REGEXP '^mysql[+]pymysql://nova:.*@(%[1]s)(:3306)?/nova(_cell0)?([?]|$)';
 UPDATE nova_api.cell_mappings
   SET transport_url = '{scheme}://{username}:{password}@{hostname}:{port}/{path}?{query}'
   WHERE transport_url REGEXP '^rabbit://openstack:[^@]*@(%[1]s)(:567[12])?/?([?]|$)';

@@ -2,6 +2,7 @@ package blueprint
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,6 +18,16 @@ type PasswordChange struct {
 	Old   map[string]string `json:"old,omitempty"`   // the replaced values by name, as their files show them
 	Own   map[string]string `json:"own,omitempty"`   // the passwords file that is being put into effect
 	Final bool              `json:"final,omitempty"` // the first round is complete
+}
+
+// Check rejects a password with which Keystone would run, but could never migrate its database
+// again: keystone-manage fails on a percent sign in the URL.
+func (p PasswordChange) Check() error {
+	const name = "keystone.database"
+	if p.Old[name] != "" && strings.Trim(p.Own[name], wordLetters) != "" {
+		return errors.New("the password " + name + ` may contain only letters, digits, "-" and "_"`)
+	}
+	return nil
 }
 
 // temporarySuffix ends the name of a user that stands in for another.

@@ -3,6 +3,7 @@ package blueprint
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -61,6 +62,28 @@ func TestEachPasswordChangesInTwoRounds(t *testing.T) {
 		}
 		if cr.store == inBroker && !c.SparesRestart(brokerDefinitions, definitions, files[brokerDefinitions]) {
 			t.Error("the broker would restart")
+		}
+	}
+}
+
+func TestKeystoneDatabasePasswordNeedsNoEscapes(t *testing.T) {
+	const name = "keystone.database"
+	for password, valid := range map[string]bool{"": true, "New_pass-1": true, "new!password": false} {
+		change := PasswordChange{Old: map[string]string{name: "old"}, Own: map[string]string{name: password}}
+		if err := change.Check(); (err == nil) != valid {
+			t.Errorf("%q: %v", password, err)
+		}
+	}
+}
+
+func TestCellTemplatesMatchUnescapedPasswords(t *testing.T) {
+	sql := mustParse(t, Example).UpdateCells().Input
+	patterns := regexp.MustCompile(`database_connection(?:,| REGEXP) '(.*)'`).FindAllStringSubmatch(sql, 2)
+	replace, where := regexp.MustCompile(patterns[0][1]), regexp.MustCompile(patterns[1][1])
+	for _, query := range []string{"", "?ssl_ca=" + InternalAuthority} {
+		url := "mysql+pymysql://nova:a@b/c?d@127.0.0.1/nova_cell0" + query
+		if !where.MatchString(url) || replace.ReplaceAllString(url, "$1") != "nova_cell0" {
+			t.Errorf("%s is not converted", url)
 		}
 	}
 }

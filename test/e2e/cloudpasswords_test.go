@@ -28,8 +28,9 @@ const trickyPassword = "new$pass%40@:/word"
 func (p *controlPlane) checkOldAccountsGone(t *testing.T) {
 	t.Helper()
 	got := p.operate(t, "node1", `rabbitmqctl list_users; cibadmin --query --scope resources
-mariadb -e 'select name from keystone.local_user; select user, priv from mysql.global_priv where host = "%"'`)
-	if strings.Contains(got, "-mainstay-temporary") || strings.Contains(got, "auth_or") {
+mariadb -e 'select name from keystone.local_user;
+select user, "has two passwords" from mysql.global_priv where host = "%" and json_length(priv, "$.auth_or") > 1'`)
+	if strings.Contains(got, "-mainstay-temporary") || strings.Contains(got, "has two passwords") {
 		t.Errorf("a temporary user or an old password remains:\n%s", got)
 	}
 	got = p.operate(t, "node1", "mainstay openstack plan --all /root/cloud.conf")
@@ -43,7 +44,8 @@ func TestCloudPasswords(t *testing.T) {
 	p := raise(t, playground.Options{TLS: "all"})
 	p.lossless = true
 	p.measureAll(t, []trouble{{"password change", func(t *testing.T, p *controlPlane) {
-		p.editPasswords(t, trickyPassword, "keystone.database", "glance.database", "glance", "rabbitmq")
+		p.editPasswords(t, "new-password", "keystone.database")
+		p.editPasswords(t, trickyPassword, "glance.database", "glance", "rabbitmq")
 		p.operate(t, "node1", changePasswords+` & pid=$!
 until grep -q mainstay-temporary /etc/glance/glance-api.conf; do kill -0 $pid; sleep 0.2; done; kill -KILL $pid`)
 		if got := p.operate(t, "node1", "! mainstay openstack setup /root/cloud.conf"); !strings.Contains(got, "unfinished") {

@@ -130,6 +130,10 @@ type passwordChanger struct {
 }
 
 func (p *passwordChanger) run(ctx context.Context, change blueprint.PasswordChange) error {
+	if err := change.Check(); err != nil {
+		return failure.Newf(failure.Invalid, "%s: %v; nothing was changed", p.site.cloud.Own, err).
+			WithRemedy("choose another password")
+	}
 	if err := p.check(ctx); err != nil {
 		return failure.From(err).WithOutcome("nothing was changed")
 	}
