@@ -7,8 +7,10 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"runtime"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 )
 
@@ -21,6 +23,9 @@ func run(ctx context.Context, in io.Reader, out io.Writer, argv ...string) error
 	var stderr strings.Builder
 	c := exec.CommandContext(ctx, argv[0], argv[1:]...)
 	c.Stdin, c.Stdout, c.Stderr = in, out, &stderr
+	c.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} // an orphaned load would collide with the next one
+	runtime.LockOSThread()                                           // Pdeathsig follows the thread
+	defer runtime.UnlockOSThread()
 	if err := c.Run(); err != nil {
 		text := strings.TrimSpace(stderr.String())
 		return fmt.Errorf("%s: %w: %s", argv[0], errors.Join(ctx.Err(), err),
@@ -65,9 +70,10 @@ func DumpDatabases(ctx context.Context, w io.Writer, required []string) error {
 			return fmt.Errorf("the database %s has no tables; complete \"mainstay openstack setup\" first", name)
 		}
 	}
+	// Without autocommit, a large table would exceed the size of a transaction in Galera.
 	dump := []string{"mariadb-dump", "--single-transaction", "--quick", "--hex-blob", "--routines", "--events",
 		"--max-allowed-packet=1G", "--add-drop-database", "--skip-add-drop-table", "--skip-add-locks",
-		"--skip-disable-keys", "--databases", "--"}
+		"--skip-disable-keys", "--no-autocommit=0", "--databases", "--"}
 	if err := run(ctx, nil, w, append(dump, names...)...); err != nil {
 		return err
 	}

@@ -65,6 +65,30 @@ func TestEvacuationWaitsForLastHost(t *testing.T) {
 	}
 }
 
+func TestMissingInstanceInError(t *testing.T) {
+	for task, want := range map[string]bool{"": true, "deleting": false, "resize_migrating": false} {
+		c := Compare([]Instance{{ID: "i", Host: "a", State: "error", Task: task}}, map[string][]Guest{"a": nil})
+		if c.MayRelease("a", false) != want {
+			t.Errorf("task %q: %+v", task, c)
+		}
+	}
+}
+
+func TestCancelEvacuations(t *testing.T) {
+	root, nodes := cib.Empty(), cib.New("nodes")
+	for _, name := range []string{"a", "b"} {
+		record := cib.New("nvpair").With("id", name+"-record").With("name", "evacuate").With("value", "yesterday")
+		nodes = nodes.Append(cib.New("node").With("id", name).With("uname", name).
+			Append(cib.New("instance_attributes").With("id", name+"-set").Append(record)))
+	}
+	nodes = CancelEvacuations(root.Put(root.Child("configuration").Put(nodes)), "a").Path("configuration", "nodes")
+	for name, want := range map[string]bool{"a": false, "b": true} {
+		if has := nodes.ChildID("node", name).Path("instance_attributes", "nvpair") != nil; has != want {
+			t.Errorf("%s has a fencing record: %t", name, has)
+		}
+	}
+}
+
 func TestRecord(t *testing.T) {
 	root, now := cib.Empty(), time.Date(2027, 1, 2, 3, 4, 5, 0, time.UTC)
 	if after, err := (Record{}).Store(root); err != nil || !after.Equal(root) {

@@ -117,7 +117,7 @@ func compareRecord(r Instance, foundOn []string) (out []Difference) {
 		d.Corrupts = true
 		d.Text = fmt.Sprintf("is recorded here, but found on %s; Nova could start a second copy",
 			strings.Join(elsewhere, ", "))
-	case len(foundOn) == 0 && r.State != "error":
+	case len(foundOn) == 0 && (r.State != "error" || r.Task != ""):
 		d.Text = "is recorded here, but was not found; Nova may start it, even if it runs on an unknown host"
 	default:
 		return out

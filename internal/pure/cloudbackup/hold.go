@@ -47,6 +47,14 @@ func ListHeld(root *cib.Elem) (hosts []string) {
 	return slices.Compact(hosts)
 }
 
+// CancelEvacuations returns a CIB without the fencing records of some hosts. The evacuation assumes
+// that nothing has run on a host since it was fenced, and would start a second copy of its guests.
+func CancelEvacuations(root *cib.Elem, hosts ...string) *cib.Elem {
+	return ownership.Without(root, func(i ownership.Item) bool {
+		return i.Section == "nodes" && i.Name == "evacuate" && slices.Contains(hosts, i.Holder)
+	})
+}
+
 // Release returns a CIB without the holds of some hosts. Evacuation resumes with the last one.
 func Release(root *cib.Elem, hosts ...string) *cib.Elem {
 	remains := slices.ContainsFunc(ListHeld(root), func(h string) bool { return !slices.Contains(hosts, h) })

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -163,7 +164,21 @@ func (b *backupRun) check(ctx context.Context, servers []string) error {
 			WithRemedy("complete \"mainstay openstack apply --all\" first")
 	}
 	b.secrets, b.manifest.Release = s.secrets, int(s.cloud.Release)
-	return nil
+	return s.checkPasswords() // a restore would reject the archive
+}
+
+// checkUnchanged fails if the archive may combine a description with the passwords of a later one.
+func (b *backupRun) checkUnchanged() error {
+	passwords, err := b.openKeys("").PasswordChange()
+	if err != nil {
+		return adviseSync(err)
+	}
+	now, _, err := b.readApplied()
+	if err == nil && (len(passwords.Old) > 0 || !maps.Equal(now.Inputs, b.applied.Inputs)) {
+		return failure.Newf(failure.Failed, "the description or a password changed during the backup").
+			WithRemedy("repeat the backup when \"mainstay openstack apply\" has finished")
+	}
+	return err
 }
 
 func (b *backupRun) save(ctx context.Context) error {
@@ -222,7 +237,10 @@ func (b *backupRun) listEntries(ctx context.Context) ([]cloudarchive.Entry, erro
 	}
 	add(accountsEntry, func(w io.Writer) error { return cloudarchive.DumpAccounts(ctx, w) })
 	add(databasesEntry, func(w io.Writer) error {
-		return cloudarchive.DumpDatabases(ctx, w, b.cloud.ListState(blueprint.SQLDatabase))
+		if err := cloudarchive.DumpDatabases(ctx, w, b.cloud.ListState(blueprint.SQLDatabase)); err != nil {
+			return err
+		}
+		return b.checkUnchanged()
 	})
 	return entries, nil
 }

@@ -109,7 +109,13 @@ func (dep *Deployer) reconnectHost(ctx context.Context, s *site, host string, c 
 		}
 	}
 	_, err := dep.runScript(ctx, s.node, findHost(s.cloud, host), s.cloud.Recovery().AttachChassis)
-	return err
+	if err != nil {
+		return err
+	}
+	// The host may have been fenced while it was held, and the operator may have started its guests again.
+	return dep.transformCIB(ctx, func(root *cib.Elem) (*cib.Elem, error) {
+		return cloudbackup.CancelEvacuations(root, host), nil
+	})
 }
 
 func (dep *Deployer) releaseHolds(ctx context.Context, hosts ...string) error {

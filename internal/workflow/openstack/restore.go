@@ -11,12 +11,14 @@ import (
 	"time"
 
 	"mainstay/blueprint"
+	"mainstay/cib"
 	"mainstay/internal/api/failure"
 	"mainstay/internal/node"
 	"mainstay/internal/pure/cloudbackup"
 	"mainstay/internal/workflow/backup"
 	"mainstay/internal/workflow/provision"
 	"mainstay/ops"
+	"mainstay/sched"
 	"mainstay/status"
 )
 
@@ -236,11 +238,28 @@ func (r *restoreRun) awaitNodes(ctx context.Context) (err error) {
 		case <-tick.C:
 		}
 	}
+	if err := r.disconnectDown(ctx); err != nil {
+		return err
+	}
 	if err := r.awaitIdle(ctx); err != nil {
 		return err
 	}
 	r.site, err = r.loadApplied(ctx, r.saved.applied)
 	return err
+}
+
+// disconnectDown is for the nodes that the first attempt did not list as down. Their failed
+// connections could get them fenced, which would power them on.
+func (r *restoreRun) disconnectDown(ctx context.Context) error {
+	for _, id := range r.saved.listConnections(r.Down) {
+		if err := r.stopResources(ctx, &site{}, []string{id}); err != nil {
+			return err
+		}
+		if err := r.Client().Tell(ctx, ops.Cleanup{Resource: id}); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // joinWait allows for several attempts to connect to a compute node.
@@ -275,5 +294,20 @@ func (r *restoreRun) applySettings(ctx context.Context) error {
 		r.Warn("these resources are not part of the cloud, and are now unmanaged: "+strings.Join(foreign, ", "),
 			"restore their data, and run \"mainstay resource manage\"")
 	}
-	return r.transformCIB(ctx, r.saved.resumeFencing)
+	return r.transformCIB(ctx, r.resumeFencing)
+}
+
+// resumeFencing fails if a failure during the restore would get a node fenced at once.
+func (r *restoreRun) resumeFencing(root *cib.Elem) (*cib.Elem, error) {
+	root, err := r.saved.resumeFencing(root)
+	if err != nil {
+		return nil, err
+	}
+	for _, n := range sched.Unpack(sched.Input{CIB: root, Now: r.Now()}).Nodes {
+		if n.Unclean && n.Kind != status.Guest && !slices.Contains(r.Down, n.Name) {
+			return nil, failure.Newf(failure.Unsafe, "enabling fencing now would fence %s", n.Name).
+				WithRemedy("fix the failure that \"mainstay status\" shows, and run \"mainstay resource cleanup\"")
+		}
+	}
+	return root, nil
 }

@@ -110,6 +110,11 @@ func (c *savedCloud) listForeign() (ids []string) {
 	return ids
 }
 
+// listConnections returns the resources that connect to those of the nodes that are remote.
+func (c *savedCloud) listConnections(nodes []string) []string {
+	return slices.DeleteFunc(slices.Clone(nodes), func(id string) bool { return intent.Resource(c.root, id) == nil })
+}
+
 // isOutdated selects what describes the lost controllers, or an evacuation that may be long over.
 func (c *savedCloud) isOutdated(i ownership.Item) bool {
 	switch {
@@ -145,10 +150,7 @@ func (c *savedCloud) prepareCIB(down []string) (*cib.Elem, error) {
 	if err != nil {
 		return nil, err
 	}
-	connections := slices.DeleteFunc(slices.Clone(down), func(id string) bool {
-		return intent.Resource(root, id) == nil
-	})
-	if root, err = withMeta(root, append(c.listOwn(), connections...), "target-role", "Stopped"); err != nil {
+	if root, err = withMeta(root, append(c.listOwn(), c.listConnections(down)...), "target-role", "Stopped"); err != nil {
 		return nil, err
 	}
 	if root, err = withMeta(root, foreign, "is-managed", "false"); err != nil {

@@ -26,6 +26,7 @@ property stonith-enabled=true maintenance-mode=true
 		if err != nil {
 			t.Fatal(err)
 		}
+		cloud.Release = blueprint.Epoxy
 		parsed := change.Parse(cib.Empty(), []byte(cloud.Cluster(false)+rest), false)
 		if parsed.Broken {
 			t.Fatal(parsed.Problems)
