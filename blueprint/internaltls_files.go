@@ -199,8 +199,8 @@ func (s *site) writeChassisProxy(b *strings.Builder) {
 	const verify = "ssl crt " + OVNCertificate + " verify required ca-file "
 	fmt.Fprintf(b, "\nlisten openstack-chassis from openstack\n  bind %s:%d %s\n",
 		s.node.Address, chassisPort, verify+chassisAuthority)
-	// A busy server is late with its handshake.
-	fmt.Fprintf(b, "  mode tcp\n  option tcplog\n  retries 0\n  timeout connect 30s\n  server %s %s:%d %s\n",
+	// A busy server is late with its handshake. ovsdb-server aborts one that resumes a session.
+	fmt.Fprintf(b, "  mode tcp\n  option tcplog\n  retries 0\n  timeout connect 30s\n  server %s %s:%d %s no-ssl-reuse\n",
 		s.node.Name, s.node.Address, southboundPort, verify+InternalAuthority)
 }
 

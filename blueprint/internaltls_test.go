@@ -32,7 +32,8 @@ func TestInternalTLSReachesEveryClient(t *testing.T) {
 					t.Errorf("%s has %q, or changes again", f.Path, line)
 				}
 				for use, need := range map[string]string{"rabbit://": "ssl_ca_file", "memcached_servers": "ENCRYPT",
-					"ovn_sb_connection": "ovn_sb_ca_cert", "ovn-remote=": "set-ssl", "openstack-broker": "check-ssl"} {
+					"ovn_sb_connection": "ovn_sb_ca_cert", "ovn-remote=": "set-ssl", "openstack-broker": "check-ssl",
+					"listen openstack-chassis": "no-ssl-reuse"} {
 					if strings.Contains(text, use) && !strings.Contains(text, need) {
 						t.Errorf("%s has %s without %s", f.Path, use, need)
 					}
