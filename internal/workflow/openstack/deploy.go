@@ -193,7 +193,6 @@ func (dep *Deployer) Setup(ctx context.Context, file string, o Options) error {
 			return err
 		}
 	}
-	protectStarted(steps, s.runs)
 	err = runPipelined(steps, func(step blueprint.Step) error { return dep.performStep(ctx, s, step) },
 		func(step blueprint.Step) error { return dep.retryStep(ctx, step) },
 		func(title string) { dep.Infof("%s", title) })

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mainstay/blueprint"
+	"mainstay/cib"
 	"mainstay/internal/api/failure"
 )
 
@@ -24,13 +25,15 @@ const stepLog = "openstack-steps.log"
 type stepRetrier struct {
 	run    func(context.Context, blueprint.Step) error
 	report func(format string, args ...any)
+	config func(context.Context) (*cib.Elem, error)
 	repair schemaRepair
 	pause  time.Duration
 }
 
 // retryStep runs a step's command until it succeeds or has had its attempts.
 func (dep *Deployer) retryStep(ctx context.Context, step blueprint.Step) error {
-	return stepRetrier{dep.runStep, dep.Infof, schemaRepair{[]string{"mariadb"}}, retryPause}.perform(ctx, step)
+	config := func(ctx context.Context) (*cib.Elem, error) { return dep.Store.CIB(ctx) }
+	return stepRetrier{dep.runStep, dep.Infof, config, schemaRepair{[]string{"mariadb"}}, retryPause}.perform(ctx, step)
 }
 
 func (r stepRetrier) perform(ctx context.Context, step blueprint.Step) error {
@@ -45,26 +48,36 @@ func (r stepRetrier) perform(ctx context.Context, step blueprint.Step) error {
 		case <-time.After(time.Duration(try) * r.pause):
 		}
 		r.report("%s (retrying)", step.Title)
-		for _, database := range step.Migrates {
-			switch kept, err := r.repair.recreateIfUnused(ctx, database); {
-			case err != nil:
-				r.report("  cannot repair database %s: %v", database, err)
-			case kept != "":
-				r.report("  kept database %s, because %s", database, kept)
-			default:
-				r.report("  recreated database %s, which had no data", database)
-			}
+		r.undoMigration(ctx, step)
+	}
+}
+
+// undoMigration stops at the first database that may be in use, because the service needs the others too.
+func (r stepRetrier) undoMigration(ctx context.Context, step blueprint.Step) {
+	for _, database := range step.Migrates {
+		switch kept, err := r.recreateIfDisabled(ctx, database, step.Serves); {
+		case err != nil:
+			r.report("  cannot repair database %s: %v", database, err)
+			return
+		case kept == "":
+			r.report("  recreated database %s, which had no data", database)
+		case kept != noTables:
+			r.report("  kept database %s, because %s", database, kept)
+			return
 		}
 	}
 }
 
-// protectStarted rules out a repair of the databases of services that the cluster runs.
-func protectStarted(steps []blueprint.Step, runs func(id string) bool) {
-	for i, step := range steps {
-		if slices.ContainsFunc(step.Serves, runs) {
-			steps[i].Migrates = nil
-		}
+// recreateIfDisabled reads the configuration anew, because another setup may have started the service.
+func (r stepRetrier) recreateIfDisabled(ctx context.Context, database string, ids []string) (kept string, err error) {
+	root, err := r.config(ctx)
+	if err != nil {
+		return "", err
 	}
+	if i := slices.IndexFunc(ids, (&site{root: root}).runs); i >= 0 {
+		return ids[i] + " is enabled", nil
+	}
+	return r.repair.recreateIfUnused(ctx, database)
 }
 
 // describeFailedStep saves the whole output, and quotes its end.

@@ -2,6 +2,7 @@ package openstack
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"os/exec"
 	"slices"
@@ -10,8 +11,10 @@ import (
 	"time"
 
 	"mainstay/blueprint"
+	"mainstay/cib"
 	"mainstay/internal/check/need"
 	"mainstay/internal/workflow"
+	"mainstay/shell/crm"
 )
 
 // startScratchServer runs a MariaDB that has only a socket.
@@ -58,6 +61,7 @@ CREATE TABLE user (id TEXT); CREATE TABLE password (id SERIAL);`
 			t.Fatal(err)
 		}
 		r := stepRetrier{run: migrate, report: t.Logf, repair: db}
+		r.config = func(context.Context) (*cib.Elem, error) { return cib.Empty(), nil }
 		err := r.perform(t.Context(), blueprint.Step{Tries: 3, Migrates: []string{"keystone"}})
 		if (err == nil) != resumes {
 			t.Errorf("after %q: got %v, want resumed = %v", use, err, resumes)
@@ -67,14 +71,25 @@ CREATE TABLE user (id TEXT); CREATE TABLE password (id SERIAL);`
 
 func TestStartedServicesAreNotRepaired(t *testing.T) {
 	cloud, _ := blueprint.Parse([]byte(blueprint.Example), "example")
-	steps := cloud.Setup(blueprint.Secrets{Seed: []byte("seed")})
-	protectStarted(steps, func(id string) bool { return id == "keystone-clone" || id == "nova-conductor-clone" })
+	root, _, _ := crm.Load(`primitive a ocf:x:y
+clone keystone-clone a
+primitive b ocf:x:y
+clone nova-conductor-clone b`, cib.Empty(), crm.Update)
 	var got []string
-	for _, step := range steps {
-		got = append(got, step.Migrates...)
+	r := stepRetrier{
+		report: func(format string, args ...any) { got = append(got, fmt.Sprintf(format, args...)) },
+		config: func(context.Context) (*cib.Elem, error) { return root, nil },
+		repair: schemaRepair{[]string{"true"}}, // lists no tables
 	}
-	if want := []string{"glance", "placement", "neutron", "cinder", "heat", "horizon"}; !slices.Equal(got, want) {
-		t.Errorf("may recreate %q, want %q", got, want)
+	for _, step := range cloud.Setup(blueprint.Secrets{Seed: []byte("seed")}) {
+		r.undoMigration(t.Context(), step)
+	}
+	if want := []string{
+		"  kept database keystone, because keystone-clone is enabled",
+		"  kept database nova_api, because nova-conductor-clone is enabled",
+		"  kept database nova, because nova-conductor-clone is enabled",
+	}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

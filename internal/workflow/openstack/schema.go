@@ -45,13 +45,15 @@ func findSeedRows(database, table string) string {
 	}[database+"."+table]
 }
 
+const noTables = "it has no tables"
+
 // recreateIfUnused empties a database that has tables, but no data and no sessions. Otherwise it
 // returns the reason for which it has kept the database.
 func (r schemaRepair) recreateIfUnused(ctx context.Context, database string) (kept string, err error) {
 	tables, err := r.query(ctx, "SELECT table_name, IFNULL(auto_increment, 1) > 1 FROM information_schema.tables "+
 		"WHERE table_schema = '"+database+"';")
 	if err != nil || tables == "" {
-		return "it has no tables", err
+		return noTables, err
 	}
 	sql := "SELECT 'it has open sessions' FROM information_schema.processlist WHERE db = '" + database + "' LIMIT 1;\n"
 	for line := range strings.SplitSeq(tables, "\n") {
