@@ -57,7 +57,8 @@ func (activeActive) databaseAgent() string { return "galera" }
 
 func (t activeActive) writeResources(w *writer) {
 	// Every node has a load balancer, so the addresses need not wait for fencing.
-	addresses := w.addresses(" move-on-suspicion=true")
+	// Their priority lets them pass the services that wait for their turn to start.
+	addresses := w.addresses(" move-on-suspicion=true priority=1")
 	w.all = append(w.all, addresses...)
 	w.everywhere("haproxy", "ocf:pacemaker:haproxy "+quick)
 	w.everywhere("galera", fmt.Sprintf("ocf:mainstay:galera params members=\"%s\" %s", strings.Join(listNames(t.Nodes), " "), data))
