@@ -152,7 +152,9 @@ func StartHealthChecks() Step {
 }
 
 func (w *writer) writeHealthChecks() {
-	w.line("primitive health %s %s", healthAgent, quick)
+	// A stop fails if the node has returned to a release without the agent. That must not get it fenced.
+	w.line("primitive health %s op start timeout=100s op stop timeout=100s on-fail=block "+
+		"op monitor interval=10s timeout=30s", healthAgent)
 	w.line("clone %s health meta interleave=true failure-timeout=60s%s", HealthResource, w.role)
 	w.all = append(w.all, HealthResource)
 }

@@ -16,6 +16,7 @@ import (
 	"mainstay/cib/option"
 	"mainstay/cib/resolve"
 	"mainstay/drbd"
+	"mainstay/internal/pure/disruption"
 	"mainstay/internal/pure/workload"
 	"mainstay/ops"
 	"mainstay/sched"
@@ -179,7 +180,7 @@ func isPeerAgent(name string) bool {
 func (x instance) describe(p *Probe, all []instance) bool {
 	w, agent := workload.Find(x.agent)
 	promotable := x.role == status.Promoted || x.role == status.Unpromoted
-	if !promotable && !agent.Peers {
+	if !promotable && !agent.Peers || !disruption.MayFormCluster(x.config, x.agent) {
 		return false
 	}
 	attrs := x.attributes()

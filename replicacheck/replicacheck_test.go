@@ -53,7 +53,9 @@ func TestProbes(t *testing.T) {
 		{"primitive db ocf:heartbeat:mariadb params replication_passwd=x" + promotable, "", "current", "current mysql"},
 		{"primitive db ocf:heartbeat:galera" + promotable, "", "current galera", "behind"},
 		{"primitive db ocf:mirantis:mysql" + plain, "", "current galera", "current galera"},
-		{"primitive db systemd:rabbitmq-server" + plain, "", "current rabbitmq", "current rabbitmq"},
+		{"primitive db systemd:rabbitmq-server" + plain, "", "", ""},
+		{"primitive h ocf:mainstay:openstack-health\nprimitive db systemd:rabbitmq-server" + plain,
+			"", "current rabbitmq", "current rabbitmq"},
 		{"primitive db ocf:heartbeat:rabbitmq-cluster" + plain, "", "current rabbitmq", "current rabbitmq"},
 		{"primitive db ocf:linbit:drbd params drbd_resource=r0" + promotable, "", "unknown", "unknown"},
 	} {

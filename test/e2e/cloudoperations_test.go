@@ -190,6 +190,9 @@ func (p *controlPlane) testStalledCache(t *testing.T) {
 		}
 		return strings.TrimSpace(string(out))
 	}
+	// A restart of the stopped server would discard the stale entries.
+	p.mainstay(t, "resource", "unmanage", "health-clone")
+	defer p.mainstay(t, "resource", "manage", "health-clone")
 	users := python(staleUsers)
 	allDisabled := func() bool {
 		return python(`import openstack; c = openstack.connect().identity; print(sum(c.get("/users/" + u).json()["user"]["enabled"] for u in "`+users+`".split()))`) == "0"

@@ -68,7 +68,9 @@ func listSwitches(before, after *status.Cluster, target string) (steps []disrupt
 // planRoll refuses early what the DC would halt. The nodes' results can be minutes old, so a fault
 // counts only if it outlasts another check.
 func (a *app) planRoll(ctx context.Context, root *cib.Elem, resources []string) (*errand.RollPlan, error) {
-	isFaulty := func(r ops.Replica) bool { return r.State != ops.ReplicaCurrent && r.State != ops.ReplicaUnsupported }
+	isFaulty := func(r ops.Replica) bool {
+		return r.State != ops.ReplicaCurrent && r.State != ops.ReplicaUnsupported || r.Indispensable != ""
+	}
 	matters := func(r ops.Replica) bool { return isFaulty(r) && !r.Settling && slices.Contains(resources, r.Resource) }
 	replicas := a.Client().ListReplicas(ctx)
 	if slices.ContainsFunc(replicas, matters) && a.Client().Tell(ctx, ops.RepeatChecks{}) == nil {

@@ -17,5 +17,7 @@ func TestQueuesKeepTheirMajority(t *testing.T) {
 		expect(t, disruption.Step{Kind: kind, Node: "n2", Resources: []string{"dbs"}}, facts, "")
 	}
 	facts = disruption.Facts{CIB: start(t, brokers+"\nnode 4: n4")}
+	expect(t, disruption.Step{Node: "n2"}, facts, "")
+	facts = disruption.Facts{CIB: start(t, brokers+"\nnode 4: n4\nprimitive health ocf:mainstay:openstack-health")}
 	expect(t, disruption.Step{Node: "n2"}, facts, "mqs would lose its own quorum")
 }

@@ -3,7 +3,9 @@ package disruption
 import (
 	"fmt"
 	"slices"
+	"strings"
 
+	"mainstay/cib/resolve"
 	"mainstay/internal/pure/workload"
 	"mainstay/ops"
 	"mainstay/status"
@@ -51,7 +53,7 @@ func (a *admission) checkQuorum() {
 func (a *admission) checkMajorities() {
 	for _, r := range a.Cluster.Resources {
 		if r.Kind != status.Clone || !a.step.affects(r.ID) || a.step.Target != "" ||
-			countNeeded(r, r.Promotable, r.Max) == 0 {
+			a.countNeeded(r, r.Promotable, r.Max) == 0 {
 			continue
 		}
 		voting := slices.DeleteFunc(a.Cluster.Active(r.ID, ""), func(node string) bool {
@@ -60,7 +62,7 @@ func (a *admission) checkMajorities() {
 			})
 		})
 		size := min(r.Max, len(a.listEligible(r.ID)))
-		if size > 2 && len(voting) == countNeeded(r, r.Promotable, size) && slices.Contains(voting, a.step.Node) {
+		if size > 2 && len(voting) == a.countNeeded(r, r.Promotable, size) && slices.Contains(voting, a.step.Node) {
 			a.add(Obstacle{Cause: Majority, Key: "majority:" + r.ID, Remedy: "start or repair its other instances",
 				Problem: fmt.Sprintf("%s would lose its own quorum, with %d of %d members left",
 					r.ID, len(voting)-1, size)})
@@ -82,14 +84,22 @@ func (a *admission) checkIndispensable() {
 	}
 }
 
+// MayFormCluster reports whether the catalog's record of an agent describes its clones. The instances of
+// a unit may be independent servers. They count as one cluster only in a generated cloud that has its
+// health checks, whose nodes also run a release that queries them.
+func MayFormCluster(config *resolve.Config, agent string) bool {
+	checksCloud := func(r *resolve.Resource) bool { return r.Elem().Get("type") == "openstack-health" }
+	return !strings.HasPrefix(agent, "systemd:") || slices.ContainsFunc(config.Resources(), checksCloud)
+}
+
 // countNeeded returns how many members a resource needs for its quorum, or 0 if it has none.
-func countNeeded(r *status.Resource, promotable bool, members int) int {
-	if r.Kind == status.Primitive {
+func (a *admission) countNeeded(r *status.Resource, promotable bool, members int) int {
+	if r.Kind == status.Primitive && MayFormCluster(a.config, r.Agent) {
 		return workload.Quorum(r.Agent, promotable, members)
 	}
 	needed := 0
 	for _, child := range r.Children {
-		needed = max(needed, countNeeded(child, promotable, members))
+		needed = max(needed, a.countNeeded(child, promotable, members))
 		if r.Kind == status.Clone { // its instances are alike
 			break
 		}

@@ -50,6 +50,7 @@ type service struct {
 	detector  hang.Detector
 	processes []process
 
+	asked    int             // the main process to which the following fields refer
 	listener netip.AddrPort  // kept, because finding it reads all sockets of the node
 	pending  chan hang.Reply // nil unless a request is open
 	reply    hang.Reply
@@ -99,9 +100,7 @@ func (w *Watcher) examine(ctx context.Context, s *service, now time.Duration) ha
 		}
 	}
 	sample, suspects := hang.Sample{At: now}, s.processes
-	if len(pids) == 0 { // a request would start a service that has socket activation
-		s.pending, s.reply, s.requestAt = nil, hang.Untested, 0
-	} else {
+	if len(pids) > 0 { // a request would start a service that has socket activation
 		sample.Main, sample.Reply = pids[0], w.pollReply(ctx, s, pids)
 	}
 	if len(stopped) > 0 { // the other workers can finish their requests
@@ -143,6 +142,9 @@ func (w *Watcher) kill(ctx context.Context, s *service, processes []process, rea
 
 // pollReply collects the open request, and sends the next one when it is due.
 func (w *Watcher) pollReply(ctx context.Context, s *service, pids []int) hang.Reply {
+	if s.asked != pids[0] { // the reply of its predecessor would make a starting server look ready
+		s.asked, s.pending, s.reply, s.requestAt = pids[0], nil, hang.Untested, 0
+	}
 	if s.pending != nil {
 		select {
 		case s.reply = <-s.pending:

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"mainstay/blueprint"
+	"mainstay/internal/pure/hang"
 )
 
 func TestStoppedProcessIsKilledOnlyWithPermission(t *testing.T) {
@@ -49,6 +50,15 @@ func TestStoppedProcessIsKilledOnlyWithPermission(t *testing.T) {
 		t.Errorf("the process ended with %v", err)
 	}
 	expect(noticeFor, "")
+}
+
+func TestNewProcessInheritsNoReply(t *testing.T) {
+	for pid, want := range map[int]hang.Reply{7: hang.Answered, 8: hang.Untested} {
+		s := &service{asked: 7, reply: hang.Answered}
+		if got := New(Config{}).pollReply(t.Context(), s, []int{pid}); got != want {
+			t.Errorf("process %d: got %v, want %v", pid, got, want)
+		}
+	}
 }
 
 func FuzzProcessName(f *testing.F) {

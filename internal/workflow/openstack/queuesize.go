@@ -14,7 +14,9 @@ type brokerQueue struct {
 }
 
 // setQueueSize applies to the queues that are declared before the brokers restart with their new files.
-const setQueueSize = "rpc:multicall(application, set_env, [rabbit, quorum_cluster_size, %d], 30000)."
+// It keeps a larger size that the operator has chosen.
+const setQueueSize = "rpc:multicall(application, set_env, " +
+	"[rabbit, quorum_cluster_size, erlang:max(%d, application:get_env(rabbit, quorum_cluster_size, 0))], 30000)."
 
 // growQueues adds replicas on the running brokers to the queues that have fewer than size.
 func (dep *Deployer) growQueues(ctx context.Context, running []string, size int) error {
