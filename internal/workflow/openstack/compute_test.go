@@ -102,7 +102,7 @@ func TestOmittedComputesStayUntilPruned(t *testing.T) {
 
 func TestParseBundleRejectsOtherFiles(t *testing.T) {
 	for text, want := range map[string]string{"": "export-compute", "{}": "export-compute", blueprint.Example: "export-compute",
-		`{"version": 3, "node": "c1", "digest": "0", "files": [{}]}`: "has format 3"} {
+		`{"version": 4, "node": "c1", "digest": "0", "files": [{}]}`: "has format 4"} {
 		if _, err := parseBundle("f", []byte(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v", text, err)
 		}
