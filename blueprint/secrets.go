@@ -119,6 +119,10 @@ var secretWords = []string{"password", "passwd", "secret", "encryption_key", "pa
 // Hide takes the secrets out of a line of any of the files, the operator's old ones, too.
 func (s Secrets) Hide(text string) string {
 	body := strings.TrimLeft(text, "+- \t")
+	if section, rest, found := strings.Cut(body, "] "); found && strings.HasPrefix(section, "[") &&
+		strings.Contains(section, ":") && !strings.Contains(section, "=") {
+		body = rest // the colon of [filter:authtoken] does not end a key
+	}
 	if i := strings.IndexAny(body, "=:"); i > 0 && !strings.HasPrefix(body, "#") {
 		name := strings.ToLower(plainKey(body[:i]))
 		for _, w := range secretWords {

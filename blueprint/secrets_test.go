@@ -14,3 +14,10 @@ func TestMalformedPasswordsStayHidden(t *testing.T) {
 		}
 	}
 }
+
+func TestHideInSectionWithColon(t *testing.T) {
+	const key = "+[filter:authtoken] password = "
+	if got := (Secrets{}).Hide(key + "Hunter2"); got != key+hidden {
+		t.Errorf("got %q", got)
+	}
+}
