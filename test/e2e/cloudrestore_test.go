@@ -178,6 +178,8 @@ func (c restoredCloud) interruptRestore(t *testing.T) {
 	t.Log(c.expectOutput(t, "node1", restoreCommand+savedArchive+` &
 until [ -d /var/lib/mysql/keystone ] || ! kill -0 $!; do sleep 0.1; done; kill -9 $!`, true, "load the databases"))
 	c.expectOutput(t, "node1", "mainstay openstack backup", false, "is not complete")
+	c.expectOutput(t, "node1", "mainstay openstack apply --all /var/lib/mainstay/openstack.conf", false,
+		"is not complete")
 }
 
 func (c restoredCloud) restoreWithDifference(t *testing.T) {

@@ -94,6 +94,9 @@ func (dep *Deployer) PlanAll(ctx context.Context, file string, o Options) error 
 // at a time. It changes nothing unless every controller passes its checks, and can be repeated
 // after a failure.
 func (dep *Deployer) ApplyAll(ctx context.Context, file string, o Options) error {
+	if err := dep.checkNotRestoring(); err != nil {
+		return err
+	}
 	s, nodes, err := dep.loadCloud(ctx, file, o)
 	if err != nil {
 		return err
