@@ -186,7 +186,7 @@ type Certificate struct {
 
 // ResourceProblem is something that resources need and a node lacks, or a risk to them on that node.
 type ResourceProblem struct {
-	Kind      ResourceProblemKind `json:"kind" enum:"agent-missing,unit-missing,secret-missing,unit-enabled,requirement-missing,port-in-use,validation-failed,service-config-invalid,custom-check-failed,drift,tuning,path-differs,start-at-risk,unit-dependency,unit-active,unit-unverified"`
+	Kind      ResourceProblemKind `json:"kind" enum:"agent-missing,unit-missing,secret-missing,unit-enabled,requirement-missing,port-in-use,validation-failed,service-config-invalid,custom-check-failed,drift,tuning,path-differs,start-at-risk,unit-dependency,unit-active,unit-unverified,unexpected-listener,gateway-unmapped"`
 	Name      string              `json:"name" doc:"name of the agent, unit, file, user, port or resource; for a secret, RESOURCE:PARAMETER"`
 	Detail    string              `json:"detail"`
 	Resources []string            `json:"resources"`

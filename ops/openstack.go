@@ -14,7 +14,7 @@ const (
 // DeployCloud has a member perform its part of a "mainstay openstack" command.
 type DeployCloud struct {
 	Node   string            `json:"-" path:"name" doc:"node"`
-	Task   DeployTask        `json:"task" doc:"plan, check, apply or sync"`
+	Task   DeployTask        `json:"task" doc:"plan, check, apply, sync, check-passwords or collect"`
 	File   string            `json:"file,omitempty" doc:"name of the cloud description among the inputs"`
 	Inputs map[string]string `json:"inputs,omitempty" doc:"the description and the files that it refers to, by name"`
 	Force  bool              `json:"force,omitempty"`
