@@ -56,7 +56,7 @@ Short = fun() ->
       [leader, follower, candidate, pre_vote, await_condition]);
     _ -> true end end,
   [{amqqueue:get_name(Q), Margin} || Q <- rabbit_amqqueue:list(),
-    #{nodes := Members} <- [amqqueue:get_type_state(Q)], lists:member(node(), Members),
+    #{nodes := Members} <- [catch amqqueue:get_type_state(Q)], lists:member(node(), Members),
     Margin <- [length([N || N <- Members, Votes(Q, N)]) - length(Members) div 2 - 1],
     Margin < 0 orelse Margin =:= 0 andalso length(Members) > 2 andalso Votes(Q, node())] end,
 Lasting = case Short() of [] -> []; First -> timer:sleep(1000), First -- (First -- Short()) end,
