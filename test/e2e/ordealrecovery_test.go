@@ -22,14 +22,17 @@ const (
 const undoOperatingState = `exec >/dev/null
 (mainstay patch cancel --kill || mainstay patch cancel; mainstay drill cancel) 2>&1
 set -e
-for name in $(mainstay configure lost | awk '/changed on/ {print $1}')
-do mainstay configure lost $name --drop; done
 crm_attribute -n maintenance-mode -D
 for n in $all; do crm_attribute -N $n -n maintenance -D; crm_attribute -N $n -n standby -D; done
 for r in $service $db $ip stack solo; do
   crm_resource -r $r --meta -d is-managed; crm_resource -r $r --meta -d target-role; mainstay resource clear $r
 done
 mainstay resource cleanup`
+
+// dropSuperseded needs all nodes online, because a node reports its superseded changes when it joins.
+const dropSuperseded = `set -e
+for name in $(mainstay configure lost | awk '/changed on/ {print $1}')
+do mainstay configure lost $name --drop; done`
 
 // recoverCluster ends the faults, does what the manual leaves to an operator, and reads the data back.
 func (r *ordealRound) recoverCluster() error {
@@ -44,6 +47,7 @@ func (r *ordealRound) recoverCluster() error {
 		{"finish the task", func() error { return errors.Join(r.startNodes(), r.finishTask()) }},
 		{"undo the operating state", func() error { return errors.Join(r.startNodes(), r.runShell("node1", undo)) }},
 		{"repair the workload", r.repairIfStuck},
+		{"drop superseded changes", func() error { return r.runShell("node1", dropSuperseded) }},
 		{"compare the CIBs", r.readCIB},
 		{"read the data", r.readData},
 	} {
