@@ -279,7 +279,7 @@ func (r Revision) HasSecrets() bool {
 // Conceal returns the current and the new text without the description's secret values.
 func (r Revision) Conceal() (have, want string) {
 	before, after := readINI(r.have), readINI(r.Want)
-	for name, u := range r.During.Custom {
+	for name, u := range r.During.Custom { //order: each replaces only its own value
 		if !u.Secret && !r.before.Custom[name].Secret {
 			continue
 		}

@@ -14,6 +14,7 @@ type Finding struct {
 	Outcome   string // what was done about a hang
 }
 
+// String returns the finding as the status shows it.
 func (f Finding) String() string {
 	if f.Outcome == "" {
 		return f.Name + " " + string(f.Condition)
