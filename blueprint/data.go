@@ -79,7 +79,8 @@ func (c *Cloud) Files(n Node, secrets Secrets, m Machine) []File {
 		out = append(out, c.readBy(p.files(s), p.agents()...)...)
 	}
 	out = slices.Concat(out, Bundle{Edits: s.providerFiles()}.Files(), c.backupFiles())
-	return customize(append(append(out, s.hypervisorFiles()...), s.controllerListenerFile(), credentials(s)), s.listCustom())
+	return customize(append(append(out, s.hypervisorFiles()...),
+		s.controllerListenerFile(), credentials(s)), s.listCustom())
 }
 
 // readBy notes the resources that read files.

@@ -26,7 +26,9 @@ func glanceService() service {
 	return service{name: "glance", databases: []string{"glance"}, kind: "image", daemons: []Daemon{api}, files: glance,
 		credentials: usualCredentials("glance", glanceConf),
 		steps: func(*site) []Step {
-			return []Step{stepAs("glance", "migrate the glance database", "glance-manage", "db_sync").migrating("glance")}
+			return []Step{
+				stepAs("glance", "migrate the glance database", "glance-manage", "db_sync").migrating("glance"),
+			}
 		}}
 }
 

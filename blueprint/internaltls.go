@@ -92,6 +92,7 @@ func (c *Cloud) RequireDatabaseTLS() Step {
 func (w *writer) orderAfterCertificates() {
 	if w.c.InternalTLS {
 		servers, _ := w.c.InternalTLSResources()
-		w.line("order %s Optional: %s ( %s ) symmetrical=false", certificatesFirst, KeysResource, strings.Join(servers, " "))
+		w.line("order %s Optional: %s ( %s ) symmetrical=false",
+			certificatesFirst, KeysResource, strings.Join(servers, " "))
 	}
 }

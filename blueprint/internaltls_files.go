@@ -41,7 +41,8 @@ func (s *site) memberCertificateFiles() []File {
 	add(BrokerCertificate, "rabbitmq", "rabbitmq")
 	if s.securesOVN() {
 		add(OVNCertificate, "neutron")
-		out = append(out, whole(chassisAuthority, "root:root", 0o644, s.secrets.deriveChassisAuthority().CertificatePEM))
+		out = append(out, whole(chassisAuthority, "root:root", 0o644,
+			s.secrets.deriveChassisAuthority().CertificatePEM))
 	}
 	return out
 }
@@ -103,7 +104,8 @@ func (c *Cloud) secureDistribution(environment File) []File {
 	if !c.InternalTLS {
 		return []File{environment}
 	}
-	common := fmt.Sprintf("{cacertfile, %q}, {certfile, %q}, {verify, verify_peer}", InternalAuthority, BrokerCertificate)
+	common := fmt.Sprintf("{cacertfile, %q}, {certfile, %q}, {verify, verify_peer}",
+		InternalAuthority, BrokerCertificate)
 	options := fmt.Sprintf("[{server, [%s, {fail_if_no_peer_cert, true}]},\n {client, [%[1]s]}].\n", common)
 	return []File{whole(distributionOptions, "root:root", 0o644, options), amend(environment, func(f *ini) {
 		for _, key := range listDistributionKeys() {
@@ -169,14 +171,16 @@ func (c *Cloud) ovnTLSFlags() []string {
 	if !c.InternalTLS {
 		return nil
 	}
-	return []string{"--private-key=" + OVNCertificate, "--certificate=" + OVNCertificate, "--ca-cert=" + InternalAuthority}
+	return []string{"--private-key=" + OVNCertificate, "--certificate=" + OVNCertificate,
+		"--ca-cert=" + InternalAuthority}
 }
 
 // ovnTLSSettings are Neutron's, for the databases "nb" and "sb".
 func (c *Cloud) ovnTLSSettings(databases ...string) (out []setting) {
 	if c.InternalTLS {
 		for _, d := range databases {
-			out = append(out, in("ovn", "ovn_"+d+"_private_key", OVNCertificate, "ovn_"+d+"_certificate", OVNCertificate,
+			out = append(out, in("ovn", "ovn_"+d+"_private_key", OVNCertificate,
+				"ovn_"+d+"_certificate", OVNCertificate,
 				"ovn_"+d+"_ca_cert", InternalAuthority)...)
 		}
 	}
@@ -200,7 +204,8 @@ func (s *site) writeChassisProxy(b *strings.Builder) {
 	fmt.Fprintf(b, "\nlisten openstack-chassis from openstack\n  bind %s:%d %s\n",
 		s.node.Address, chassisPort, verify+chassisAuthority)
 	// A busy server is late with its handshake. ovsdb-server aborts one that resumes a session.
-	fmt.Fprintf(b, "  mode tcp\n  option tcplog\n  retries 0\n  timeout connect 30s\n  server %s %s:%d %s no-ssl-reuse\n",
+	fmt.Fprintf(b,
+		"  mode tcp\n  option tcplog\n  retries 0\n  timeout connect 30s\n  server %s %s:%d %s no-ssl-reuse\n",
 		s.node.Name, s.node.Address, southboundPort, verify+InternalAuthority)
 }
 

@@ -9,7 +9,8 @@ import (
 // TestInternalTLSReachesEveryClient converts the files of a deployed cloud.
 func TestInternalTLSReachesEveryClient(t *testing.T) {
 	const computes = "computes { compute1: 10.0.0.21 }\n"
-	all := Example + computes + "network: ovn\nhyperconverged: yes\nservices: " + strings.Join(ServiceNames(), " ") + "\n"
+	all := Example + computes + "network: ovn\nhyperconverged: yes\nservices: " +
+		strings.Join(ServiceNames(), " ") + "\n"
 	plain := regexp.MustCompile(`(?m)pymysql://[^?\n]*$|tcp:(//)?10\.|^listeners\.tcp\.1|^ssl = false`)
 	for _, description := range []string{all, passive + computes} {
 		c, problems := Parse([]byte(description), "")

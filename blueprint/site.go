@@ -130,7 +130,8 @@ func (s *site) tokens(user string) []setting {
 	const section = "keystone_authtoken"
 	return slices.Concat(s.login(section, user), unset(in(section, "http_connect_timeout", tokenTimeout)),
 		in(section, "region_name", s.Region, "interface", "internal", "www_authenticate_uri", s.outer(keystonePort)+"/v3",
-			"memcached_servers", s.cache(), "service_token_roles_required", "true"), s.encryptCachedTokens("token.cache"))
+			"memcached_servers", s.cache(), "service_token_roles_required", "true"),
+		s.encryptCachedTokens("token.cache"))
 }
 
 // outer is the URL of a service for users.

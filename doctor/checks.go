@@ -19,8 +19,9 @@ var records = sync.OnceValue(func() map[ops.Severity][]record {
 	return map[ops.Severity][]record{
 		ops.SeverityCritical: listCriticalChecks(),
 		ops.SeverityUnknown:  listUnknownChecks(),
-		ops.SeverityWarning:  slices.Concat(listClusterWarnings(), listNodeWarnings(), listHostWarnings(), listBackupWarnings()),
-		ops.SeverityNote:     listNotes(),
+		ops.SeverityWarning: slices.Concat(listClusterWarnings(), listNodeWarnings(),
+			listHostWarnings(), listBackupWarnings()),
+		ops.SeverityNote: listNotes(),
 	}
 })
 

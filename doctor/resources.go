@@ -33,7 +33,8 @@ func (d *diagnosis) checkBans() {
 		if !isBan(f) || d.config.Resource(rsc) == nil {
 			continue
 		}
-		summary := fmt.Sprintf("the fail count of %s on %s (%d) has reached its migration-threshold", rsc, f.Node, f.Count)
+		summary := fmt.Sprintf("the fail count of %s on %s (%d) has reached its migration-threshold",
+			rsc, f.Node, f.Count)
 		if f.Count >= cib.Infinity {
 			summary = fmt.Sprintf("a failure has banned %s from %s (fail count INFINITY)", rsc, f.Node)
 		}
@@ -104,7 +105,8 @@ func (d *diagnosis) checkMonitors(r *resolve.Resource) {
 	}
 	if !isPromotable(r) {
 		if !monitored[option.Unpromoted] {
-			d.report(MonitorMissing, r.ID, r.ID+" has no recurring monitor", "The cluster does not detect when it fails.",
+			d.report(MonitorMissing, r.ID, r.ID+" has no recurring monitor",
+				"The cluster does not detect when it fails.",
 				fmt.Sprintf(`Run "mainstay crm configure monitor %s 30s", or enable its monitor.`, r.ID))
 		}
 		return

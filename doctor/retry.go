@@ -47,7 +47,8 @@ func (d *diagnosis) reportNoFailover(o ops.Outage, node string, retries []foreca
 			ids = append(ids, r.Resource)
 		}
 		d.report(NoFailover, o.Service,
-			fmt.Sprintf("%s may not fail over: %s failed to start on the other eligible nodes", o.Service, joinNames(ids)),
+			fmt.Sprintf("%s may not fail over: %s failed to start on the other eligible nodes",
+				o.Service, joinNames(ids)),
 			fmt.Sprintf("If %s fails, it is down until a retry succeeds; the cluster tries one node every %.0f s "+
 				"(retry-start-after).", node, retries[0].Interval.Seconds()), fmt.Sprintf(cleanup+".", ids[0]))
 		return

@@ -30,13 +30,16 @@ func newFailedGroup(t *testing.T, meta string, nodes ...string) *cluster {
 }
 
 func TestFailoverByRetry(t *testing.T) {
-	for meta, want := range map[string]string{"retry-start-after=60s": "one node every 60 s", "priority=0": "stays down"} {
+	for meta, want := range map[string]string{"retry-start-after=60s": "one node every 60 s",
+		"priority=0": "stays down"} {
 		found := map[string]string{}
 		for _, f := range newFailedGroup(t, meta, "n1", "n2").check().diagnose().Findings {
 			found[f.ID] = fmt.Sprint(f)
 		}
-		if app := found["no-failover:app"]; !strings.Contains(app, want) || !strings.Contains(app, "resource cleanup app") ||
-			!strings.Contains(found["no-failover:tail"], want) || strings.Contains(fmt.Sprint(found), "migration-threshold") {
+		if app := found["no-failover:app"]; !strings.Contains(app, want) ||
+			!strings.Contains(app, "resource cleanup app") ||
+			!strings.Contains(found["no-failover:tail"], want) ||
+			strings.Contains(fmt.Sprint(found), "migration-threshold") {
 			t.Errorf("%s: want %q and a cleanup, got %v", meta, want, found)
 		}
 	}

@@ -22,7 +22,8 @@ func (x *explainer) describeRetries(top *status.Resource) (notes []ops.Remark) {
 	for _, r := range forecast.ListRetries(x.in.CIB, x.in.Now) {
 		if x.r.Status.Holds(top.ID, r.Resource) {
 			notes = append(notes, ops.Remark{
-				Text: fmt.Sprintf("the cluster retries the start of %s on one node every %.0f s, next on %s (retry-start-after)",
+				Text: fmt.Sprintf(
+					"the cluster retries the start of %s on one node every %.0f s, next on %s (retry-start-after)",
 					r.Resource, r.Interval.Seconds(), r.Node),
 				Remedy: fmt.Sprintf(`fix the cause; "mainstay resource cleanup %s" retries at once`, r.Resource)})
 		}

@@ -57,7 +57,8 @@ func (p *planner) tryRetries(before endState, avoided []spot, choices [][]spot) 
 	retries := sieve{passes: func(forgiven []spot) bool {
 		_, after := p.replan(adjustments{avoided: avoided, forgiven: forgiven})
 		useless := func(at spot) bool { return !after.active[at] || before.active[at] }
-		return after.preserves(before) && !p.disturbs(before, after, forgiven) && !slices.ContainsFunc(forgiven, useless)
+		return after.preserves(before) && !p.disturbs(before, after, forgiven) &&
+			!slices.ContainsFunc(forgiven, useless)
 	}}
 	isKept := func(at spot) bool { return slices.Contains(retries.kept, at) }
 	for rank := range p.Nodes {

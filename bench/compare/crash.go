@@ -54,7 +54,8 @@ func (db database) timeCrashes(ctx context.Context, c *cluster) ([][]float64, er
 	var sum float64
 	for i := range c.reps {
 		phase := crashMonitor * time.Duration(2*i+1) / time.Duration(2*c.reps)
-		if err := errors.Join(c.shell(ctx, node, "crm_resource --wait"), sleep(ctx, phase), db.ask(ctx, c)); err != nil {
+		if err := errors.Join(c.shell(ctx, node, "crm_resource --wait"),
+			sleep(ctx, phase), db.ask(ctx, c)); err != nil {
 			return nil, err
 		}
 		pids := c.room.Processes(node, db.program)
@@ -80,7 +81,8 @@ func (db database) start(ctx context.Context, c *cluster) (node string, err erro
 	if node, err = c.holder(ctx); err != nil {
 		return "", err
 	}
-	pin := `<rsc_location id="pin" rsc-pattern="^db" node="` + node + `" score="INFINITY" resource-discovery="exclusive"/>`
+	pin := `<rsc_location id="pin" rsc-pattern="^db" node="` + node +
+		`" score="INFINITY" resource-discovery="exclusive"/>`
 	primitive := primitiveXML("db", `class="ocf" provider="heartbeat" type="`+db.agent+`"`, crashMonitor.String(),
 		attributesXML("instance_attributes", "db", db.params...))
 	err = c.shell(ctx, node, fmt.Sprintf(`%s

@@ -69,7 +69,8 @@ type Response struct {
 	Units   []ops.ResourceProblem // about the claims
 	Memory  Memory
 
-	// Listeners is apart from Units, because a patch takes an unknown kind of problem there for one that prevents a start.
+	// Listeners is apart from Units, because a patch takes an unknown kind of problem there
+	// for one that prevents a start.
 	Listeners []ops.ResourceProblem `json:",omitempty"`
 	Gateway   []ops.ResourceProblem `json:",omitempty"` // likewise
 }

@@ -57,7 +57,8 @@ func TestBackupAndRestoreCommands(t *testing.T) {
 	expectLine(t, env, "backup --force --include /extra --root "+old+" "+file, face.OK, `cluster "shop"`, "stopped node")
 	expectPrivate(file)
 	expectLine(t, env, "restore --verify "+file, face.OK, "/etc/mainstay/authkey", "intact")
-	expectLine(t, env, "restore --verify -o json "+file, face.OK, `"cluster": "shop"`, `"path": "/etc/mainstay/authkey"`)
+	expectLine(t, env, "restore --verify -o json "+file, face.OK,
+		`"cluster": "shop"`, `"path": "/etc/mainstay/authkey"`)
 	expectLine(t, env, "restore -o json --external --root "+fresh+" "+file, face.Usage, "needs --verify")
 	if entries, err := os.ReadDir(fresh); err != nil || len(entries) > 0 {
 		t.Fatalf("a rejected archive left %v (%v)", entries, err)

@@ -133,7 +133,8 @@ func (c *replica) effect(asked ops.Request) (*cib.Elem, error) {
 		}
 		return c.root, nil
 	}
-	return nil, &ops.Problem{Kind: ops.Invalid, Msg: "cannot predict the effect of this command", Remedy: referToShell(c.args)}
+	return nil, &ops.Problem{Kind: ops.Invalid, Msg: "cannot predict the effect of this command",
+		Remedy: referToShell(c.args)}
 }
 
 // referToShell is the remedy for a command that cannot be planned.

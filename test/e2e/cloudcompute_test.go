@@ -84,7 +84,8 @@ const listDomains = "find /etc/libvirt/qemu -maxdepth 1 -name 'instance-*.xml' |
 func (g *rig) checkComputeIsolation(t *testing.T) {
 	t.Helper()
 	admin := g.sh(t, "node1", ". /etc/mainstay/openrc; echo $OS_PASSWORD")
-	database := g.sh(t, "node1", `sed -n 's|^connection = mysql.*://nova:\(.*\)@[^/]*/nova\b.*|\1|p' /etc/nova/nova.conf`)
+	database := g.sh(t, "node1",
+		`sed -n 's|^connection = mysql.*://nova:\(.*\)@[^/]*/nova\b.*|\1|p' /etc/nova/nova.conf`)
 	if found := g.sh(t, "node2", "grep -rlF -e '%s' -e '%s' /etc/nova /etc/neutron /etc/haproxy /etc/mainstay /var/lib/mainstay; ls /var/lib/pacemaker/lrm/secrets 2>/dev/null; true", admin, database); found != "" {
 		t.Errorf("the compute node has secrets of the controllers: %s", found)
 	}

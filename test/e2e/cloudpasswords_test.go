@@ -17,7 +17,8 @@ func (p *controlPlane) editPasswords(t *testing.T, value string, names ...string
 	t.Helper()
 	for _, node := range p.Nodes() {
 		for _, name := range names {
-			p.sh(t, node, "touch %[1]s; sed -i '/^%[2]s:/d' %[1]s; echo '%[2]s: %[3]s' >>%[1]s", "/root/passwords", name, value)
+			p.sh(t, node, "touch %[1]s; sed -i '/^%[2]s:/d' %[1]s; echo '%[2]s: %[3]s' >>%[1]s",
+				"/root/passwords", name, value)
 		}
 	}
 }
@@ -48,7 +49,8 @@ func TestCloudPasswords(t *testing.T) {
 		p.editPasswords(t, trickyPassword, "glance.database", "glance", "rabbitmq")
 		p.operate(t, "node1", changePasswords+` & pid=$!
 until grep -q mainstay-temporary /etc/glance/glance-api.conf; do kill -0 $pid; sleep 0.2; done; kill -KILL $pid`)
-		if got := p.operate(t, "node1", "! mainstay openstack setup /root/cloud.conf"); !strings.Contains(got, "unfinished") {
+		if got := p.operate(t, "node1",
+			"! mainstay openstack setup /root/cloud.conf"); !strings.Contains(got, "unfinished") {
 			t.Errorf("setup during the change:\n%s", got)
 		}
 		p.operate(t, "node2", "cat >/root/cloud.conf <<END\n"+p.sh(t, "node1", "cat /root/cloud.conf")+"\nEND")
@@ -65,7 +67,8 @@ func TestNovaPasswords(t *testing.T) {
 	p.operate(t, "node1", `option() { sed -n "s/^$1 *= *//p" /etc/nova/nova.conf; }
 echo "update cell_mappings set transport_url = '$(option transport_url)',
   database_connection = '$(option connection | grep -v nova_api)' where name = 'cell1'" | mariadb nova_api`)
-	p.editPasswords(t, trickyPassword+"2", "nova.database", "placement.database", "nova", "placement", "rabbitmq", "admin")
+	p.editPasswords(t, trickyPassword+"2",
+		"nova.database", "placement.database", "nova", "placement", "rabbitmq", "admin")
 	p.operate(t, "node1", changePasswords)
 	if _, err := p.Cloud().Token(p.ctx); err == nil {
 		t.Error("the old admin password still works")

@@ -177,7 +177,9 @@ primitive batch ocf:pacemaker:Dummy
 	await := func(text string, names ...string) {
 		t.Helper()
 		for _, name := range names {
-			g.eventually(t, 2*time.Minute, name+" to get: "+text, func() bool { return strings.Contains(b.read(name), text) })
+			g.eventually(t, 2*time.Minute, name+" to get: "+text, func() bool {
+				return strings.Contains(b.read(name), text)
+			})
 		}
 	}
 	g.addReceivers(t)

@@ -36,7 +36,8 @@ func TestOVNConvertsToTLS(t *testing.T) {
 	for _, port := range []string{"6641", "6643"} {
 		connect := "openssl s_client -tls1_2 </dev/null 2>&1 -connect " + o.addresses["node1"] + ":" + port
 		o.sh(t, "node2", "%s | grep 'alert handshake failure'", connect)
-		o.says(t, ovnLimit, "node2", "", "%s -cert %s | grep -q 'serialNumber *= *7'", connect, blueprint.OVNCertificate)
+		o.says(t, ovnLimit, "node2", "", "%s -cert %s | grep -q 'serialNumber *= *7'",
+			connect, blueprint.OVNCertificate)
 	}
 	o.whileStopped(t, "rm "+ovnNBFile, "node3")
 	o.expectSecureMembers(t)

@@ -12,7 +12,8 @@ import (
 
 func installMembers(t *testing.T) (Node, *blueprint.Cloud, map[string]string) {
 	n := newControllers(t, t.TempDir(), 1)[0]
-	c, _ := blueprint.Parse([]byte(blueprint.Example+"internal_tls: yes\nnetwork: ovn\ncomputes { c1: 10.0.0.21 }\n"), "")
+	c, _ := blueprint.Parse(
+		[]byte(blueprint.Example+"internal_tls: yes\nnetwork: ovn\ncomputes { c1: 10.0.0.21 }\n"), "")
 	files, err := n.MemberCertificates(seed, Settings{}, c.MemberCertificates(c.Nodes[0]))
 	must(t, err)
 	for file, text := range files {
@@ -86,7 +87,9 @@ func TestComputeNodeIsNoMember(t *testing.T) {
 	n, c, files := installMembers(t)
 	secrets := blueprint.Secrets{Seed: seed, Certificates: files}
 	find := func(list []blueprint.File, name string) string {
-		return list[slices.IndexFunc(list, func(f blueprint.File) bool { return strings.HasSuffix(f.Path, name) })].Text("")
+		return list[slices.IndexFunc(list, func(f blueprint.File) bool {
+			return strings.HasSuffix(f.Path, name)
+		})].Text("")
 	}
 	own := find(c.ComputeBundle(c.Computes[0], secrets).Files(), blueprint.OVNCertificate)
 	if _, err := verifyClient(t, n, own, files[blueprint.InternalAuthority]); err == nil {

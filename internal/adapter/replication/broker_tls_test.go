@@ -34,7 +34,8 @@ func TestGreetBrokerWithTLS(t *testing.T) {
 		}
 	}()
 	host, port, _ := net.SplitHostPort(listener.Addr().String())
-	if got, err := greetBroker(t.Context(), replicacheck.Server{Port: port}, host, greeting); got != start || err != nil {
+	if got, err := greetBroker(t.Context(), replicacheck.Server{Port: port},
+		host, greeting); got != start || err != nil {
 		t.Errorf("got %q, %v", got, err)
 	}
 }

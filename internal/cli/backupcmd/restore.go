@@ -111,8 +111,9 @@ func describeArchive(archive *backup.Archive, root *cib.Elem, l backup.Layout) c
 	for _, f := range archive.Files {
 		files = append(files, command.Object{"path": l.Path(f.Name), "mode": f.Mode.String(), "bytes": len(f.Data)})
 	}
-	return command.Object{"cluster": archive.Cluster, "version": cib.VersionOf(root).Number(), "created": archive.Created,
-		"node": archive.Node, "software": archive.Software, "warnings": archive.Warnings, "files": files}
+	return command.Object{"cluster": archive.Cluster, "version": cib.VersionOf(root).Number(),
+		"created": archive.Created,
+		"node":    archive.Node, "software": archive.Software, "warnings": archive.Warnings, "files": files}
 }
 
 func (a *app) readArchive(file string) (*backup.Archive, error) {

@@ -122,7 +122,8 @@ func wrapLines(text string, width int) string {
 	for line := range strings.Lines(text) {
 		body := strings.TrimLeft(line, " ")
 		indent := line[:len(line)-len(body)] + "    "
-		whole := strings.HasPrefix(body, "fix: ") || strings.HasPrefix(body, "remedy: ") || strings.HasPrefix(body, "| ")
+		whole := strings.HasPrefix(body, "fix: ") || strings.HasPrefix(body, "remedy: ") ||
+			strings.HasPrefix(body, "| ")
 		for width > 0 && len(line) > width+1 && !whole {
 			at := strings.LastIndexByte(line[:width+1], ' ')
 			if at <= len(indent) {

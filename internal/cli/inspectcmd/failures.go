@@ -105,7 +105,8 @@ func (a *app) addEvidence(ctx context.Context, x *ops.Explanation, in sched.Inpu
 	}
 	if len(others) > 0 {
 		x.Notes = append(x.Notes, ops.Remark{
-			Text: fmt.Sprintf("%s; see \"mainstay history failures %s\"", summarizeFailure(others[0]), others[0].Resource)})
+			Text: fmt.Sprintf("%s; see \"mainstay history failures %s\"",
+				summarizeFailure(others[0]), others[0].Resource)})
 	}
 }
 

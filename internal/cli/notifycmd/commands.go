@@ -109,7 +109,8 @@ func (a *app) test(ctx context.Context, names []string) error {
 		}
 	}
 	if len(names) == 0 {
-		return &ops.Problem{Kind: ops.Failed, Msg: "no receivers are configured", Remedy: `see "mainstay notify add --help"`}
+		return &ops.Problem{Kind: ops.Failed, Msg: "no receivers are configured",
+			Remedy: `see "mainstay notify add --help"`}
 	}
 	var failure error
 	for _, name := range names {
@@ -128,7 +129,8 @@ func (a *app) test(ctx context.Context, names []string) error {
 
 func (a *app) removeCommand() *cobra.Command {
 	return a.WaitFlags(&cobra.Command{
-		Use: "remove NAME", Short: "Remove a receiver, and discard its undelivered messages", Aliases: []string{"delete"},
+		Use: "remove NAME", Short: "Remove a receiver, and discard its undelivered messages",
+		Aliases: []string{"delete"},
 		Example: "  mainstay notify remove mail", Args: cobra.MatchAll(cobra.ExactArgs(1), checkName),
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := a.Client().Tell(c.Context(), ops.RemoveReceiver{Name: args[0]}); err != nil {

@@ -103,7 +103,8 @@ func (a *app) create(ctx context.Context, d resources.Definition, o defineOption
 	}
 	if d.NeedsCloneLimit(root) {
 		a.Errorf("warning: %s runs on every node, but DRBD 8 supports only two, and fails with more\n"+
-			"  remedy: unless all nodes share it with DRBD 9, run \"mainstay resource set %[1]s --meta clone-max=2\",\n"+
+			"  remedy: unless all nodes share it with DRBD 9, "+
+			"run \"mainstay resource set %[1]s --meta clone-max=2\",\n"+
 			"    and ban it from the nodes without the disk\n", d.Top())
 	}
 	return a.submitCreation(ctx, after, d.Agent, ids...)

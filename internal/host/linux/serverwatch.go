@@ -132,7 +132,8 @@ func findServers(w workload.Watch) (servers []processID) {
 		if other := p.readLink("ns/pid"); !stat.alive || other != "" && other != namespace {
 			continue
 		}
-		if !slices.Contains(w.Programs, readProgramName(stat.parent)) && (w.Argument == "" || p.hasArgument(w.Argument)) {
+		if !slices.Contains(w.Programs, readProgramName(stat.parent)) &&
+			(w.Argument == "" || p.hasArgument(w.Argument)) {
 			servers = append(servers, p)
 		}
 	}

@@ -111,7 +111,8 @@ func (h Rehearsal) delegate() error {
 
 // checkExamplePackages saves the minutes in which the example's resources would fail to start.
 func checkExamplePackages() error {
-	for _, path := range []string{"/usr/sbin/mariadbd", "/etc/init.d/haproxy", "/usr/lib/ocf/resource.d/heartbeat/mysql"} {
+	for _, path := range []string{"/usr/sbin/mariadbd", "/etc/init.d/haproxy",
+		"/usr/lib/ocf/resource.d/heartbeat/mysql"} {
 		if _, err := os.Stat(path); err != nil {
 			return fmt.Errorf("the example needs the packages mariadb-server, haproxy and resource-agents: %w\n"+
 				"  remedy: install them, or start an empty cluster with \"mainstay playground --plain\"", err)

@@ -16,7 +16,8 @@ func TestSkeletonAvoidsMounts(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := s.populate(); err != nil || !slices.Equal(s.layers, []string{"/", "/usr/lib/modules", "/usr/sbin", "/opt"}) {
+	if err := s.populate(); err != nil ||
+		!slices.Equal(s.layers, []string{"/", "/usr/lib/modules", "/usr/sbin", "/opt"}) {
 		t.Fatalf("layers %q: %v", s.layers, err)
 	}
 	for path, want := range copied {

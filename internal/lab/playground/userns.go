@@ -61,7 +61,8 @@ func (o Options) checkRootless() error {
 	default:
 		return nil
 	}
-	return fmt.Errorf("a playground with %s requires root\n  remedy: omit the option, or run the command as root", option)
+	return fmt.Errorf(
+		"a playground with %s requires root\n  remedy: omit the option, or run the command as root", option)
 }
 
 func explainRootless(what string, err error) error {

@@ -19,7 +19,8 @@ import (
 const courierGrace = 5 * time.Second
 
 func newNotifier(c *Cluster, receivers *notifier.Receivers) *notifier.Service {
-	return notifier.New(notifier.Config{Bus: c.bus, Dir: c.config.StateDir, Cluster: c.static.cluster, Node: c.static.self,
+	return notifier.New(notifier.Config{Bus: c.bus, Dir: c.config.StateDir,
+		Cluster: c.static.cluster, Node: c.static.self,
 		Receivers: receivers, State: c.State, Findings: c.checkup.RecentFindings, Outages: c.outages.Read,
 		Procedures: c.procedures.ListEnded, Background: c.background.Run, Recheck: c.checkup.Recheck,
 		Send: func(ctx context.Context, job courier.Job) error { return runCourier(ctx, job, c.fork) },

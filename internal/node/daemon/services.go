@@ -34,7 +34,8 @@ import (
 )
 
 // newCluster creates what the event loop needs. createServices completes it.
-func newCluster(m *linux.Machine, cfg Config, file *conf.Config, self conf.Node, receivers *notifier.Receivers) *Cluster {
+func newCluster(m *linux.Machine, cfg Config, file *conf.Config, self conf.Node,
+	receivers *notifier.Receivers) *Cluster {
 	b := bus.New(bus.Config{Platform: platform.Real{}, Self: self.ID, Log: cfg.Log,
 		Multicast: func(payload []byte) { m.Inject(node.Multicast{Payload: payload}) }})
 	links := remotes(cfg, file, m)

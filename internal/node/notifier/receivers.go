@@ -84,7 +84,8 @@ func (s *Service) add(ctx context.Context, q ops.AddReceiver) error {
 	r, err := s.cfg.Receivers.find(q.Receiver.Name)
 	switch exists := err == nil; {
 	case exists && !q.Replace && r.Receiver != q.Receiver:
-		return &ops.Problem{Kind: ops.Failed, Msg: fmt.Sprintf("receiver %q already exists with other settings", r.Name),
+		return &ops.Problem{Kind: ops.Failed,
+			Msg:    fmt.Sprintf("receiver %q already exists with other settings", r.Name),
 			Remedy: "change it with --replace, or add another one with --name"}
 	case !exists && len(s.cfg.Receivers.list()) >= maxReceivers:
 		return &ops.Problem{Kind: ops.Failed, Msg: fmt.Sprintf("a cluster can have at most %d receivers", maxReceivers),
@@ -107,8 +108,10 @@ func (s *Service) sendTest(ctx context.Context, name string) error {
 	}
 	message := incident.ComposeTest(s.cfg.Cluster, s.cfg.Node, s.cfg.Bus.Now())
 	if err := s.cfg.Send(ctx, courier.Job{Receiver: r.Receiver, Message: message}); err != nil {
-		return &ops.Problem{Kind: ops.Failed, Msg: fmt.Sprintf("%s cannot send to receiver %s: %v", s.cfg.Node, name, err),
-			Remedy: `check the server and the firewall, or repeat "mainstay notify add" with other settings and --replace`}
+		return &ops.Problem{Kind: ops.Failed,
+			Msg: fmt.Sprintf("%s cannot send to receiver %s: %v", s.cfg.Node, name, err),
+			Remedy: `check the server and the firewall, ` +
+				`or repeat "mainstay notify add" with other settings and --replace`}
 	}
 	return nil
 }

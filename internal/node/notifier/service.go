@@ -133,7 +133,8 @@ func (s *Service) deliver(ctx context.Context, d incident.Delivery) {
 	if name := d.Receiver.Name; err == nil {
 		b.Log.Info("notification sent", "event", "notification", "receiver", name, "subject", message.Subject)
 	} else if s.machine.ListErrors()[name] != err.Error() {
-		b.Log.Warn("cannot send a notification; it stays queued", "event", "notification", "receiver", name, "error", err)
+		b.Log.Warn("cannot send a notification; it stays queued",
+			"event", "notification", "receiver", name, "error", err)
 	}
 	s.machine.Finish(b.Now(), d, err)
 	s.share()

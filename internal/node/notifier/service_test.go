@@ -40,7 +40,9 @@ func runDaemon(t *testing.T, dir string, send func(context.Context, courier.Job)
 		Recheck: func() {}, Background: func(work func()) { work() },
 		State:    func() *ops.State { return &ops.State{CIB: n.State.CIB, Quorum: ops.Quorum{Quorate: true}} },
 		Findings: func(context.Context) ops.Findings { return ops.Findings{} },
-		Outages:  func(context.Context, ops.ReadAvailability) (ops.Availability, error) { return ops.Availability{}, nil },
+		Outages: func(context.Context, ops.ReadAvailability) (ops.Availability, error) {
+			return ops.Availability{}, nil
+		},
 		Procedures: func() ([]ops.Procedure, error) {
 			<-ctx.Done()
 			return nil, ctx.Err()

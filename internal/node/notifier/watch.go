@@ -70,7 +70,8 @@ func (s *Service) startSurvey(ctx context.Context) {
 func (s *Service) survey(ctx context.Context, in incident.Input) (o incident.Observation, err error) {
 	in.Findings, in.Procedures = s.cfg.Findings(ctx), s.readProcedures(ctx)
 	in.State, in.Absent = s.cfg.State(), s.cfg.Bus.State().Absent
-	measured, err := s.cfg.Outages(ctx, ops.ReadAvailability{From: in.Now.Add(-incident.EventWindow).Format(time.RFC3339)})
+	measured, err := s.cfg.Outages(ctx,
+		ops.ReadAvailability{From: in.Now.Add(-incident.EventWindow).Format(time.RFC3339)})
 	if err != nil {
 		return o, err
 	}

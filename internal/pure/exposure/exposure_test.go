@@ -20,7 +20,8 @@ func TestPolicy(t *testing.T) {
 		{database, "mariadbd", "0.0.0.0:4567", true},
 		{database, "mariadbd", "[::]:4567", true},
 		{"0::/system.slice/mainstay.service\n", "mariadbd\n", "203.0.113.5:4567", true},
-		{"1:name=systemd:/a.service/nova-compute.service/x\n2:cpu:/a.service\n0::/\n", "python3", "10.0.0.11:4567", true},
+		{"1:name=systemd:/a.service/nova-compute.service/x\n2:cpu:/a.service\n0::/\n",
+			"python3", "10.0.0.11:4567", true},
 		{"0::/system.slice/ssh.service\n", "sshd", "0.0.0.0:22", false},
 		{"", "", "0.0.0.0:22", false},
 	} {

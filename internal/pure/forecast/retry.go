@@ -31,7 +31,8 @@ func ListRetries(root *cib.Elem, now time.Time) (retries []Retry) {
 		for _, a := range plan.Graph.Work() {
 			if a.Reason == restartloop.RetryReason && a.Rsc != nil &&
 				!slices.ContainsFunc(retries, func(r Retry) bool { return r.Resource == a.Rsc.ID }) {
-				retries = append(retries, Retry{a.Rsc.ID, a.Node, restartloop.RetryAfter(config.Resource(a.Rsc.ID).Meta())})
+				retries = append(retries,
+					Retry{a.Rsc.ID, a.Node, restartloop.RetryAfter(config.Resource(a.Rsc.ID).Meta())})
 			}
 		}
 	}

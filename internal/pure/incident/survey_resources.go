@@ -193,7 +193,8 @@ func describeRepetition(r *service, failedOn string) string {
 
 func describeFailures(list []ops.FailureShown) (lines []string) {
 	for _, f := range list[:min(len(list), maxQuoted)] {
-		lines = append(lines, fmt.Sprintf("%s of %s failed on %s: %s", f.Task, f.Resource, f.Node, cmp.Or(f.Reason, f.Text)))
+		lines = append(lines,
+			fmt.Sprintf("%s of %s failed on %s: %s", f.Task, f.Resource, f.Node, cmp.Or(f.Reason, f.Text)))
 	}
 	return lines
 }

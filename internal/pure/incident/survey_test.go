@@ -75,8 +75,9 @@ func TestSurvey(t *testing.T) {
 
 func newScene(t *testing.T) *scene {
 	s := &scene{t: t, recorder: availability.Restore(availability.Saved{}, availability.Checkpoint{})}
-	s.Input = Input{Now: epoch.Add(time.Second / 2), Explain: true, Redact: strings.NewReplacer("sesame", "***").Replace,
-		State: &ops.State{Self: "n3", CIB: cib.Empty().With("have-quorum", "1").With("dc-uuid", "3")}}
+	s.Input = Input{Now: epoch.Add(time.Second / 2), Explain: true,
+		Redact: strings.NewReplacer("sesame", "***").Replace,
+		State:  &ops.State{Self: "n3", CIB: cib.Empty().With("have-quorum", "1").With("dc-uuid", "3")}}
 	s.configure(surveyedConfiguration)
 	for i, name := range []string{"n1", "n2", "n3"} {
 		s.State.Peers = append(s.State.Peers, ops.Node{ID: member.NodeID(i + 1), Name: name})
@@ -145,7 +146,8 @@ func (s *scene) perform(verb, name, node string) {
 		s.Alarms = DescribeAlarms("n2", state.Alarms)
 	case "procedure":
 		s.Procedures = append(s.Procedures,
-			ops.Procedure{ID: name, Kind: ops.ProcedurePatch, State: ops.Progress(name), Summary: name, Ended: new(s.Now)})
+			ops.Procedure{ID: name, Kind: ops.ProcedurePatch, State: ops.Progress(name),
+				Summary: name, Ended: new(s.Now)})
 	default:
 		s.t.Fatalf("unknown step %q", verb)
 	}
@@ -155,11 +157,13 @@ func (s *scene) perform(verb, name, node string) {
 }
 
 func TestOneIncidentHidesNoOther(t *testing.T) {
-	s := survey{Input: Input{Redact: strings.Clone}, cluster: &status.Cluster{}, out: Observation{Unknown: map[Key]bool{}}}
+	s := survey{Input: Input{Redact: strings.Clone}, cluster: &status.Cluster{},
+		out: Observation{Unknown: map[Key]bool{}}}
 	s.overview.Mirrors = []ops.MirrorShown{{Name: "r0", Level: ops.LevelWarn}, {Name: "r0", Split: true}}
 	s.checkMirrors()
 	disk := []ops.Alarm{{Kind: "disk"}}
-	for _, pair := range [][]Problem{s.out.Problems, append(DescribeAlarms("n1", disk), DescribeAlarms("n2", disk)...)} {
+	for _, pair := range [][]Problem{s.out.Problems,
+		append(DescribeAlarms("n1", disk), DescribeAlarms("n2", disk)...)} {
 		if pair[0].Key == pair[1].Key {
 			t.Errorf("%q would hide %q", pair[0].Summary, pair[1].Summary)
 		}

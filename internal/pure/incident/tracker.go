@@ -136,7 +136,8 @@ func (m *Machine) updateCandidates(now time.Time, o Observation, known map[Key]h
 			c.due = c.since.Add(p.Delay)
 			if event {
 				pause, last := known[p.Key].measureDamping(now, p)
-				c.due = slices.MaxFunc([]time.Time{c.due, last.Add(pause), due[identity{p.Key, false}]}, time.Time.Compare)
+				c.due = slices.MaxFunc(
+					[]time.Time{c.due, last.Add(pause), due[identity{p.Key, false}]}, time.Time.Compare)
 			}
 			due[id] = c.due
 			m.tracker.candidates = append(m.tracker.candidates, c)

@@ -85,7 +85,8 @@ func describe(r *resolve.Resource, f status.FailCount) Loop {
 	case isSet(option.MigrationThreshold, r.Meta()):
 		l.Remedy += " To let it move, change its migration-threshold."
 	default:
-		l.Remedy += fmt.Sprintf(` To let it move, set migration-threshold or run "mainstay crm resource meta %s set %s %d".`,
+		l.Remedy += fmt.Sprintf(
+			` To let it move, set migration-threshold or run "mainstay crm resource meta %s set %s %d".`,
 			r.ID, option.MoveAfterFailures, Failures)
 	}
 	return l

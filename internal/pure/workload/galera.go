@@ -15,7 +15,8 @@ const wsrepStatus = "SHOW GLOBAL STATUS WHERE Variable_name IN " +
 func galera() Workload {
 	shipped := func(provider, name string) Agent {
 		return Agent{Providers: from(provider), Type: name, Timing: databaseTiming(), Records: RecordsAlways,
-			Peers: true, check: checkShippedGalera, login: sqlLogin("mariadb", "replication", "test"), watch: watchGalera}
+			Peers: true, check: checkShippedGalera,
+			login: sqlLogin("mariadb", "replication", "test"), watch: watchGalera}
 	}
 	mirantis := shipped("mirantis", "mysql")
 	mirantis.Promotable, mirantis.Demotion, mirantis.check = MySQL, DemotionReal, checkMirantis

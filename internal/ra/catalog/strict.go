@@ -32,7 +32,8 @@ func findIgnoredParameters(old, r *resolve.Resource) (problems []cib.Problem) {
 	for _, name := range slices.Sorted(maps.Keys(params)) {
 		if mentions(r.Elem(), name) && (old == nil || old.Params(nil)[name] != params[name]) {
 			problems = append(problems, cib.Problem{ID: r.ID, Severity: cib.Error,
-				Msg:    fmt.Sprintf("resource %s: %s takes no parameters, and would ignore %s", r.ID, agentOf(r.Elem()), name),
+				Msg: fmt.Sprintf("resource %s: %s takes no parameters, and would ignore %s",
+					r.ID, agentOf(r.Elem()), name),
 				Remedy: fmt.Sprintf("if it is a meta-attribute, use --meta %s=…", name)})
 		}
 	}

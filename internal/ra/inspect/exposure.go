@@ -61,8 +61,9 @@ func describeExposure(policy exposure.Policy, process exposure.Owner, at netip.A
 	if at.Addr().IsUnspecified() {
 		place = fmt.Sprintf("port %d of all addresses", at.Port())
 	}
-	p := ops.ResourceProblem{Kind: inspection.UnexpectedListener, Name: at.String(), Detail: name + " listens on " + place,
-		Fix: "Remove the listener from the service's settings, or acknowledge the finding if it is intended"}
+	p := ops.ResourceProblem{Kind: inspection.UnexpectedListener, Name: at.String(),
+		Detail: name + " listens on " + place,
+		Fix:    "Remove the listener from the service's settings, or acknowledge the finding if it is intended"}
 	if address, known := policy.FindAddress(process, at.Port()); known {
 		p.Fix = fmt.Sprintf("To bind it to %s, remove any setting that overrides the address, %s, "+
 			"and restart the service if that command does not", address, applyCloud)

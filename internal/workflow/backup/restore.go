@@ -269,7 +269,8 @@ func makeParent(dir string, f File) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(setOwner(d, File{Owner: f.DirOwner, Group: f.DirGroup}), d.Chmod(f.DirMode&0o755|0o700), d.Close())
+	return errors.Join(setOwner(d, File{Owner: f.DirOwner, Group: f.DirGroup}),
+		d.Chmod(f.DirMode&0o755|0o700), d.Close())
 }
 
 // stageFile writes a file beside path, under a temporary name.

@@ -75,7 +75,8 @@ func (dep *Deployer) PlanAll(ctx context.Context, file string, o Options) error 
 		dep.Infof("these resources would be stopped and removed: %s", strings.Join(s.pruned.RetainedResources(), ", "))
 	}
 	if s.convertsToTLS() {
-		dep.Warn("turning on internal_tls would stop all APIs, the databases and the message broker on all nodes at once",
+		dep.Warn("turning on internal_tls would stop all APIs, the databases and the message broker "+
+			"on all nodes at once",
 			"apply the change in a maintenance window")
 	}
 	if s.switchesQueues() {

@@ -36,13 +36,16 @@ func (dep *Deployer) resolveInternalTLS(s *site, o Options) (err error) {
 	}
 	switch implicit := s.cloud.ChooseInternalTLS(enabled); {
 	case !s.cloud.InternalTLS && (current || installed):
-		return failure.Newf(failure.Unsafe, "%s is configured for internal TLS, which cannot be turned off", s.node.Name).
+		return failure.Newf(failure.Unsafe,
+			"%s is configured for internal TLS, which cannot be turned off", s.node.Name).
 			WithRemedy("set \"internal_tls: yes\" in the description")
 	case implicit && enabled && adopted && !s.deployed:
-		return failure.Newf(failure.Unsafe, "%s belongs to an existing cloud, but other controllers are new", s.node.Name).
+		return failure.Newf(failure.Unsafe,
+			"%s belongs to an existing cloud, but other controllers are new", s.node.Name).
 			WithRemedy("set \"internal_tls\" in the description to yes or no")
 	case s.below != "" && s.deployed && s.cloud.InternalTLS && !current && !o.Force:
-		return failure.Newf(failure.Unsafe, "the image is configured without internal TLS, on which all nodes must agree").
+		return failure.Newf(failure.Unsafe,
+			"the image is configured without internal TLS, on which all nodes must agree").
 			WithRemedy("delete the key \"internal_tls\", or use --force if the cloud has it or has never run")
 	case implicit && s.below != "" && enabled && !current:
 		dep.Infof("this image gets internal TLS; images for an existing cloud without it need \"internal_tls: no\"")
@@ -75,7 +78,8 @@ func (dep *Deployer) loadSeedAndCertificates(ctx context.Context, s *site, o Opt
 // convertsToTLS reports whether a deployed cloud has yet to complete its change to internal TLS.
 // That cannot be done one node at a time, because members with and without TLS do not connect.
 func (s *site) convertsToTLS() bool {
-	return s.root != nil && s.deployed && s.cloud.InternalTLS && (s.conversion.Begun || !blueprint.UsesInternalTLS(s.root))
+	return s.root != nil && s.deployed && s.cloud.InternalTLS &&
+		(s.conversion.Begun || !blueprint.UsesInternalTLS(s.root))
 }
 
 // checkConversion rejects what would fail once the cloud has stopped.
@@ -140,7 +144,9 @@ func (dep *Deployer) beginConversion(ctx context.Context, s *site) error {
 
 // selectStopped omits the resources that were not running when the conversion began.
 func (s *site) selectStopped(ids []string) []string {
-	return slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return !slices.Contains(s.conversion.Stopped, id) })
+	return slices.DeleteFunc(slices.Clone(ids), func(id string) bool {
+		return !slices.Contains(s.conversion.Stopped, id)
+	})
 }
 
 // finishConversion starts the cloud again, once all controllers have their files.

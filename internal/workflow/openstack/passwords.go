@@ -248,7 +248,8 @@ func (p *passwordChanger) checkRestarted(ctx context.Context) error {
 		return err
 	}
 	if len(stale) > 0 {
-		return failure.Newf(failure.Unsafe, "these resources still use their old settings: %s", strings.Join(stale, ", ")).
+		return failure.Newf(failure.Unsafe, "these resources still use their old settings: %s",
+			strings.Join(stale, ", ")).
 			WithRemedy("in a maintenance window, run: mainstay resource restart %s", strings.Join(stale, " "))
 	}
 	behind := slices.Clone(s.omittedHosts)

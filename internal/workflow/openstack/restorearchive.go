@@ -150,7 +150,8 @@ func (c *savedCloud) prepareCIB(down []string) (*cib.Elem, error) {
 	if err != nil {
 		return nil, err
 	}
-	if root, err = withMeta(root, append(c.listOwn(), c.listConnections(down)...), "target-role", "Stopped"); err != nil {
+	if root, err = withMeta(root, append(c.listOwn(), c.listConnections(down)...),
+		"target-role", "Stopped"); err != nil {
 		return nil, err
 	}
 	if root, err = withMeta(root, foreign, "is-managed", "false"); err != nil {
