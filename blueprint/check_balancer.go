@@ -207,7 +207,7 @@ func (c *checker) reach(at Source, p *proxy, port int, servers []server) {
 		if _, ours := knownPorts()[port]; ours && s.port != port && knownPorts()[s.port] != "" {
 			c.say(at, s.line, conf.Error, s.word[1], "use port "+strconv.Itoa(port), "requests to port %d are forwarded to %s", port, knownPorts()[s.port])
 		}
-		if !slices.Contains(s.options, "check") && !isFallback(p.name) {
+		if !slices.Contains(s.options, "check") && !isFallback(p.name) && p.name != chassisProxy {
 			c.say(at, s.line, conf.Warning, s.word[1], "add the \"check\" option", "the server has no health check, so it keeps receiving requests after it fails")
 		}
 	}

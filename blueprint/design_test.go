@@ -85,6 +85,7 @@ func TestDowngradeIsFound(t *testing.T) {
 func TestCheckAcceptsGeneratedFiles(t *testing.T) {
 	all := clouds(t)
 	all["tls"], all["passive tls"] = mustParse(t, withPublic+"tls: all"), mustParse(t, passive+"public: 203.0.113.5/24\ntls: public")
+	all["internal tls"] = parseFor(t, Epoxy, Example+"network: ovn\ninternal_tls: yes\n")
 	for name, c := range all {
 		var sources []Source
 		for path, text := range renderFiles(c) {

@@ -195,14 +195,16 @@ func (s Secrets) deriveChassisAuthority() *pki.Identity {
 	return must(pki.Issue(pki.DescribeAuthority("Mainstay chassis CA"), s.Key("chassis.authority"), nil))
 }
 
+const chassisProxy = "openstack-chassis"
+
 // writeChassisProxy forwards to the local server only, because OVN's clients choose among the servers.
 func (s *site) writeChassisProxy(b *strings.Builder) {
 	if !s.securesOVN() {
 		return
 	}
 	const verify = "ssl crt " + OVNCertificate + " verify required ca-file "
-	fmt.Fprintf(b, "\nlisten openstack-chassis from openstack\n  bind %s:%d %s\n",
-		s.node.Address, chassisPort, verify+chassisAuthority)
+	fmt.Fprintf(b, "\nlisten %s from openstack\n  bind %s:%d %s\n",
+		chassisProxy, s.node.Address, chassisPort, verify+chassisAuthority)
 	// A busy server is late with its handshake. ovsdb-server aborts one that resumes a session.
 	fmt.Fprintf(b,
 		"  mode tcp\n  option tcplog\n  retries 0\n  timeout connect 30s\n  server %s %s:%d %s no-ssl-reuse\n",
