@@ -69,8 +69,19 @@ func (dep *Deployer) updateBrokerMembers(ctx context.Context, s *site) error {
 	return dep.growQueues(ctx, running, s.cloud.QueueReplicas())
 }
 
-// runBrokerTool runs a command of RabbitMQ, and decodes its output unless result is nil.
-func runBrokerTool(ctx context.Context, result any, command ...string) error {
+// runBrokerTool runs a command of RabbitMQ, and decodes its output unless result is nil. It repeats a
+// command that could not connect: on a busy host, Erlang's first TLS handshake exceeds its time limit.
+func runBrokerTool(ctx context.Context, result any, command ...string) (err error) {
+	const attempts, unreachable = 3, "unable to perform an operation on node"
+	for range attempts {
+		if err = tryBrokerTool(ctx, result, command); err == nil || !strings.Contains(err.Error(), unreachable) {
+			break
+		}
+	}
+	return err
+}
+
+func tryBrokerTool(ctx context.Context, result any, command []string) error {
 	ctx, cancel := context.WithTimeout(ctx, brokerTimeout)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)

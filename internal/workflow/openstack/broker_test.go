@@ -25,3 +25,16 @@ echo '{"disk_nodes": ["a", "b"], "running_nodes": ["a"'"$dead"']}'
 		}
 	}
 }
+
+func TestOnlyFailedConnectionsAreRepeated(t *testing.T) {
+	const failOnce = `[ -e "$0" ] || { : >"$0"; echo "Error: $1" >&2; exit 69; }`
+	for text, repeated := range map[string]bool{
+		"unable to perform an operation on node 'rabbit@a'.": true,
+		"{:failed_to_remove_node, :rabbit@a}":                false,
+	} {
+		err := runBrokerTool(t.Context(), nil, "sh", "-c", failOnce, t.TempDir()+"/tried", text)
+		if (err == nil) != repeated {
+			t.Errorf("%s: %v", text, err)
+		}
+	}
+}
