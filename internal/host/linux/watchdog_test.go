@@ -55,6 +55,11 @@ func newFakeDog(t *testing.T, f *fakeTimer, mark string) (*watchdog, *time.Durat
 	w := newWatchdog("/dev/null", mark, func() time.Duration { return *now }, slog.New(slog.NewTextHandler(io.Discard, nil)))
 	w.open = func(string) (timer, error) { return f, nil }
 	f.fed = make(chan struct{}, 8)
+	t.Cleanup(func() { // the feeder writes beside the mark, so it must end before that directory is removed
+		if w.timer != nil {
+			_ = w.letGo()
+		}
+	})
 	return w, now
 }
 

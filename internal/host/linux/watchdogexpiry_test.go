@@ -17,8 +17,9 @@ func abandonWatchdog(t *testing.T, stakes bool, after time.Duration) (*watchdog,
 	}
 	*now += time.Hour
 	first.feed(stakes)
-	close(first.food)
-	<-first.ended
+	if err := first.letGo(); err != nil {
+		t.Fatal(err)
+	}
 	device := &fakeTimer{}
 	next, later := newFakeDog(t, device, mark)
 	*later = *now + after
