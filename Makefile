@@ -127,7 +127,7 @@ FUZZTIME     ?= 10s
 
 unit: ## Run the unit, story and simulation tests and the lint; SHORT=1 omits the slowest
 	@echo "== unit tests"
-	@$(if $(SHORT),$(SHORT_TEST),$(GOTEST)) -vet=off -timeout 25m ./...
+	@$(if $(SHORT),$(SHORT_TEST),GOGC=400 $(GOTEST)) -vet=off -timeout 25m ./...
 
 story: ## Run the story tests; REWRITE=1 updates their expected output (review the diff)
 	$(GOTEST) $(STORIES) $(if $(REWRITE),-rewrite)
