@@ -28,22 +28,25 @@ func TestStartPacer(t *testing.T) {
 				return map[int]cpuTimes{1: each, 2: each}
 			}
 			result := make(chan error)
+			var ended time.Duration
 			go func() {
-				result <- p.run(t.Context(), func(ctx context.Context) error {
+				err := p.run(t.Context(), func(ctx context.Context) error {
 					select {
 					case <-ctx.Done():
 					case <-time.After(c.needs):
 					}
 					return ctx.Err()
 				})
+				ended = time.Since(began)
+				result <- err
 			}()
 			synctest.Wait()
 			p.awaitTurn(t.Context())()
 			if got := time.Since(began).Truncate(time.Second); got != c.turn {
 				t.Errorf("%s: the next start waited %v, want %v", c.name, got, c.turn)
 			}
-			if err := <-result; (err == nil) != (c.ends == c.needs) || time.Since(began) != c.ends {
-				t.Errorf("%s: ended after %v with %v, want %v", c.name, time.Since(began), err, c.ends)
+			if err := <-result; (err == nil) != (c.ends == c.needs) || ended != c.ends {
+				t.Errorf("%s: ended after %v with %v, want %v", c.name, ended, err, c.ends)
 			}
 		})
 	}
