@@ -53,7 +53,7 @@ func ListDatabases(ctx context.Context) ([]string, error) {
 // DumpDatabases copies all databases in one transaction, which blocks no writes. Those of removed
 // services and of the operator are included. The required ones must exist.
 func DumpDatabases(ctx context.Context, w io.Writer, required []string) error {
-	// The wait makes a Galera member catch up, or fail if it is cut off.
+	// The wait makes a Galera member catch up, or fail if it is partitioned.
 	const listColumns = "SET SESSION wsrep_sync_wait = IF(@@wsrep_on, 1, 0); DO (SELECT COUNT(*) FROM mysql.db); " +
 		"SELECT table_schema, table_name, column_name, column_type FROM information_schema.columns " +
 		"WHERE table_schema" + notSystem + " ORDER BY 1, 2, 3"

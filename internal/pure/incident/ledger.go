@@ -34,7 +34,7 @@ type Incident struct {
 	Ended      time.Time `json:"ended,omitzero"` // of an event: when it was recorded
 	Resolution string    `json:"resolution,omitempty"`
 	Overview   string    `json:"overview,omitempty"` // the console's sentence at the last change
-	// Quiet is how long the problem must stay away for the incident to end.
+	// Quiet is how long the problem must be absent for the incident to end.
 	Quiet time.Duration `json:"quiet_ns,omitempty"`
 	// Delivered has an entry for the ID of each receiver that existed during the problem, and
 	// one named "ID/NODE" for each node that has sent it the beginning. A partitioned node may do

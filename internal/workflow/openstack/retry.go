@@ -68,7 +68,7 @@ func (r stepRetrier) undoMigration(ctx context.Context, step blueprint.Step) {
 	}
 }
 
-// recreateIfDisabled reads the configuration anew, because another setup may have started the service.
+// recreateIfDisabled rereads the configuration, because another setup may have started the service.
 func (r stepRetrier) recreateIfDisabled(ctx context.Context, database string, ids []string) (kept string, err error) {
 	root, err := r.config(ctx)
 	if err != nil {
