@@ -77,6 +77,7 @@ func (m *merger) adopt(e *cib.Elem) *cib.Elem {
 		switch k.Name() {
 		case "primitive":
 			kids[i] = withPacedStart(withMonitors(withParameters(kids[i], want), want), want)
+			kids[i] = withPriority(kids[i], want, m.existing)
 		case "group":
 			for member := range want.Named("primitive") {
 				if !m.have[member.ID()] {

@@ -4,6 +4,8 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
+	"mainstay/cib/resolve"
 )
 
 // pacedStart is the start operation of an ocf:openstack agent. The agent waits for its turn, and gives
@@ -23,6 +25,18 @@ func withPacedStart(e, want *cib.Elem) *cib.Elem {
 		old, meta := have.ChildID("op", op.ID()), op.Child("meta_attributes")
 		if op.Get("name") == "start" && meta != nil && old.Get("timeout") == "300s" && len(old.Kids()) == 0 {
 			return e.Put(have.Put(old.With("timeout", op.Get("timeout")).Append(meta)))
+		}
+	}
+	return e
+}
+
+// withPriority lets an address of version 0.1.0 pass the paced starts, unless the operator has chosen a priority.
+func withPriority(e, want *cib.Elem, existing *resolve.Config) *cib.Elem {
+	const set, name = "meta_attributes", string(option.Priority)
+	r := existing.Resource(e.ID())
+	for pair := range want.Child(set).Named("nvpair") {
+		if pair.Get("name") == name && e.Child(set) != nil && r != nil && r.Meta()[name] == "" {
+			return e.Put(e.Child(set).Append(pair))
 		}
 	}
 	return e

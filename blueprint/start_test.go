@@ -25,3 +25,19 @@ func TestMergePacesOldStarts(t *testing.T) {
 		}
 	}
 }
+
+func TestMergeGivesOldAddressesPriority(t *testing.T) {
+	load := func(rest string) *cib.Elem {
+		root, _, problems := crm.Load("primitive vip ocf:x:y meta target-role=Started "+rest, cib.Empty(), crm.Update)
+		if cib.HasErrors(problems) {
+			t.Fatal(problems)
+		}
+		return root
+	}
+	const defaults = "\nrsc_defaults priority=5"
+	for have, want := range map[string]string{"": "priority=1", "priority=0": "priority=0", defaults: defaults} {
+		if got, _ := Merge(load(have), load("priority=1")); crm.Format(got) != crm.Format(load(want)) {
+			t.Errorf("%q became %s", have, crm.Format(got))
+		}
+	}
+}
