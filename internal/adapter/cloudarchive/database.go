@@ -117,6 +117,14 @@ func LoadSQL(ctx context.Context, dump io.Reader) error {
 	return run(ctx, dump, nil, "mariadb", "--binary-mode", "--max-allowed-packet=1G")
 }
 
+// CancelVolumeDeletions keeps Cinder from resuming the deletions that were under way during a backup.
+// One of them may have failed, and its volume may have been used since. It returns the volumes' IDs.
+func CancelVolumeDeletions(ctx context.Context) ([]string, error) {
+	const unfinished = " WHERE status = 'deleting' AND NOT deleted"
+	return query(ctx, "SELECT id FROM cinder.volumes"+unfinished+
+		"; UPDATE cinder.volumes SET status = 'error_deleting'"+unfinished)
+}
+
 // OVNFile returns the file of the OVN database "nb" or "sb".
 func OVNFile(kind string) string { return "/var/lib/ovn/ovn" + kind + "_db.db" }
 

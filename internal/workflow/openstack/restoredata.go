@@ -70,6 +70,9 @@ func (r *restoreRun) loadDatabases(ctx context.Context) error {
 			return err
 		}
 	}
+	if err := r.cancelDeletions(ctx); err != nil {
+		return err
+	}
 	// The agent creates the Raft cluster from the only standalone database that has contents.
 	for _, kind := range r.site.cloud.ListState(blueprint.OVNDatabase) {
 		path := cloudarchive.OVNFile(kind)
@@ -90,6 +93,18 @@ func (r *restoreRun) loadDatabases(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+func (r *restoreRun) cancelDeletions(ctx context.Context) error {
+	if !r.site.cloud.Has("cinder") {
+		return nil
+	}
+	volumes, err := cloudarchive.CancelVolumeDeletions(ctx)
+	if err == nil && len(volumes) > 0 {
+		r.Warn("these volumes were being deleted during the backup, and now have the status error_deleting: "+
+			strings.Join(volumes, ", "), "reset each with \"openstack volume set --state\", or delete it again")
+	}
+	return err
 }
 
 func (r *restoreRun) readEntry(name string, load func(io.Reader) error) error {
