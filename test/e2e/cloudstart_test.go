@@ -81,8 +81,13 @@ func TestCloudSetupResumes(t *testing.T) {
 	p := &controlPlane{rig: openCloud(t, playground.Options{TLS: "all"})}
 	const setup, stop = "mainstay openstack setup /root/cloud.conf", "mainstay resource stop --wait glance-api-clone; "
 	const loseVersion = "mariadb glance -e 'DELETE FROM alembic_version'; "
-	p.operate(t, "node1", stop+"mariadb -e 'DROP DATABASE glance'; "+setup+` &
-until mariadb glance -e 'SELECT 1 FROM images' 2>/dev/null; do kill -0 $!; sleep 0.05; done; kill -9 $!`)
+	p.operate(t, "node1", stop+"mariadb -e 'DROP DATABASE glance'; setsid "+setup+` >/root/setup.log 2>&1 &
+until mariadb glance -e 'SELECT 1 FROM images' 2>/dev/null; do kill -0 $!; sleep 0.05; done
+kill -STOP -$!; echo $! >/run/setup.pid`)
+	if out := p.operate(t, "node2", "! "+setup); !strings.Contains(out, "already running on node1") {
+		t.Errorf("a second setup printed:\n%s", out)
+	}
+	p.sh(t, "node1", "kill -9 $(cat /run/setup.pid)")
 	// The signal may have arrived between two revisions.
 	if out := p.operate(t, "node2", loseVersion+setup); !strings.Contains(out, "recreated database glance") {
 		t.Errorf("setup printed:\n%s", out)

@@ -95,9 +95,11 @@ func (dep *Deployer) PlanAll(ctx context.Context, file string, o Options) error 
 // at a time. It changes nothing unless every controller passes its checks, and can be repeated
 // after a failure.
 func (dep *Deployer) ApplyAll(ctx context.Context, file string, o Options) error {
-	if err := dep.checkNotRestoring(); err != nil {
+	lock, err := dep.lockCloud(ctx)
+	if err != nil {
 		return err
 	}
+	defer lock.Close()
 	s, nodes, err := dep.loadCloud(ctx, file, o)
 	if err != nil {
 		return err

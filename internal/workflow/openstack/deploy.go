@@ -164,9 +164,11 @@ func (dep *Deployer) applyNode(ctx context.Context, s *site) ([]string, error) {
 
 // Setup initializes databases and users and starts the services. It resumes after a failure.
 func (dep *Deployer) Setup(ctx context.Context, file string, o Options) error {
-	if err := dep.checkNotRestoring(); err != nil {
+	lock, err := dep.lockCloud(ctx)
+	if err != nil {
 		return err
 	}
+	defer lock.Close()
 	s, err := dep.loadSite(ctx, file, o, false)
 	if err != nil {
 		return err

@@ -32,6 +32,9 @@ type stepRetrier struct {
 
 // retryStep runs a step's command until it succeeds or has had its attempts.
 func (dep *Deployer) retryStep(ctx context.Context, step blueprint.Step) error {
+	if !dep.exclusive { // another setup could write to a database between its check and its repair
+		step.Migrates = nil
+	}
 	config := func(ctx context.Context) (*cib.Elem, error) { return dep.Store.CIB(ctx) }
 	return stepRetrier{dep.runStep, dep.Infof, config, schemaRepair{[]string{"mariadb"}}, retryPause}.perform(ctx, step)
 }
@@ -68,7 +71,7 @@ func (r stepRetrier) undoMigration(ctx context.Context, step blueprint.Step) {
 	}
 }
 
-// recreateIfDisabled rereads the configuration, because another setup may have started the service.
+// recreateIfDisabled rereads the configuration, because an operator may have started the service.
 func (r stepRetrier) recreateIfDisabled(ctx context.Context, database string, ids []string) (kept string, err error) {
 	root, err := r.config(ctx)
 	if err != nil {

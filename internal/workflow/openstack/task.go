@@ -17,11 +17,13 @@ import (
 // events and the error, in the form in which that node is to show them.
 func (dep *Deployer) PerformTask(ctx context.Context, q ops.DeployCloud) (result ops.Deployed, err error) {
 	dep.inputs, dep.remote = q.Inputs, true
-	if q.Task == ops.DeploySync {
+	switch q.Task {
+	case ops.DeploySync:
 		return result, dep.openKeys("").Sync(ctx)
-	}
-	if q.Task == collectTask {
+	case collectTask:
 		return result, dep.collectFiles()
+	case probeLockTask:
+		return dep.openLock().probe()
 	}
 	o := Options{Force: q.Force, Prune: q.Prune}
 	s, err := dep.loadSite(ctx, q.File, o, q.Task == ops.DeployApply)

@@ -1,0 +1,126 @@
+package openstack
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+
+	"golang.org/x/sys/unix"
+
+	"mainstay/internal/api/client"
+	"mainstay/internal/api/failure"
+	"mainstay/ops"
+	"mainstay/status"
+)
+
+const (
+	// lockFile is in the state directory.
+	lockFile = "openstack.lock"
+	// probeLockTask reports one change if a command holds the node's lock.
+	probeLockTask ops.DeployTask = "probe-lock"
+)
+
+// cloudLock keeps two commands from changing a cloud at the same time.
+//
+// A command locks a file on its own node, and then asks the other controllers for theirs. Of two
+// commands, the later one therefore sees the earlier. The kernel releases the lock of a command that dies.
+type cloudLock struct {
+	path string
+	ask  func(context.Context, ops.DeployCloud) (ops.Deployed, error)
+}
+
+func (dep *Deployer) openLock() cloudLock {
+	return cloudLock{dep.statePath(lockFile), func(ctx context.Context, q ops.DeployCloud) (ops.Deployed, error) {
+		return client.Do[ops.Deployed](ctx, dep.Client(), q)
+	}}
+}
+
+// lockCloud excludes other commands until the file is closed. The caller must read the cluster
+// afterwards, because another command may have finished just before.
+func (dep *Deployer) lockCloud(ctx context.Context) (lock *os.File, err error) {
+	if err := dep.checkNotRestoring(); err != nil {
+		return nil, err
+	}
+	state, err := dep.Client().Node(ctx)
+	if err != nil {
+		return nil, err
+	}
+	cluster, err := dep.readStatus(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var peers []string
+	for _, n := range cluster.Nodes {
+		if n.Online && n.Kind == status.Member && n.Name != state.Self {
+			peers = append(peers, n.Name)
+		}
+	}
+	lock, dep.exclusive, err = dep.openLock().acquire(ctx, peers)
+	return lock, err
+}
+
+// acquire is not exclusive if a peer runs a release without the lock, or if the cluster is not
+// encrypted and so carries no tasks.
+func (l cloudLock) acquire(ctx context.Context, peers []string) (f *os.File, exclusive bool, err error) {
+	if f, err = os.OpenFile(l.path, os.O_CREATE|os.O_RDWR, 0o600); err != nil {
+		return nil, false, failure.Wrap(failure.CannotWrite, err).WithRemedy("run the command as root")
+	}
+	switch err = unix.FcntlFlock(f.Fd(), unix.F_OFD_SETLK, &unix.Flock_t{Type: unix.F_WRLCK}); {
+	case errors.Is(err, unix.EAGAIN):
+		err = refuseSecondCommand("this node")
+	case err != nil:
+		err = fmt.Errorf("lock %s: %w", l.path, err)
+	default:
+		exclusive, err = l.probePeers(ctx, peers)
+	}
+	if err != nil {
+		f.Close()
+		return nil, false, err
+	}
+	return f, exclusive, nil
+}
+
+func (l cloudLock) probePeers(ctx context.Context, peers []string) (exclusive bool, err error) {
+	exclusive = true
+	for _, peer := range peers {
+		result, err := l.ask(ctx, ops.DeployCloud{Node: peer, Task: probeLockTask})
+		var problem *ops.Problem
+		switch {
+		case failure.KindOf(err) == failure.NotFound: // not a member, so its commands cannot change the cluster
+		case errors.As(err, &problem) && problem.Kind == ops.Failed, result.Error != "":
+			exclusive = false
+		case err != nil:
+			return false, failure.From(err).WithOutcome("nothing was changed")
+		case result.Changes > 0:
+			return false, refuseSecondCommand(peer)
+		}
+	}
+	return exclusive, nil
+}
+
+// probe performs probeLockTask.
+func (l cloudLock) probe() (result ops.Deployed, err error) {
+	f, err := os.Open(l.path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return result, nil
+	} else if err != nil {
+		return result, err
+	}
+	defer f.Close()
+	holder := unix.Flock_t{Type: unix.F_RDLCK}
+	if err := unix.FcntlFlock(f.Fd(), unix.F_OFD_GETLK, &holder); err != nil {
+		return result, fmt.Errorf("test the lock of %s: %w", l.path, err)
+	}
+	if holder.Type != unix.F_UNLCK {
+		result.Changes = 1
+	}
+	return result, nil
+}
+
+func refuseSecondCommand(node string) error {
+	return failure.Newf(failure.Unsafe,
+		"\"mainstay openstack setup\" or \"apply --all\" is already running on %s; nothing was changed", node).
+		WithRemedy("run this command again when that one has ended")
+}
