@@ -3,10 +3,15 @@
 package e2e
 
 import (
+	"bytes"
+	"path"
 	"strings"
 	"testing"
 	"time"
 
+	"mainstay/blueprint"
+	"mainstay/internal/adapter/cloudkeys"
+	"mainstay/internal/adapter/secret"
 	"mainstay/internal/lab/playground"
 )
 
@@ -82,4 +87,41 @@ func checkInternalTLS(t *testing.T, p *controlPlane) {
 	p.operate(t, "node1", "mainstay node online --yes --wait node3")
 	expectService()
 	p.operate(t, "node3", "test -d /var/lib/mysql/keystone; grep -r 'Using stunnel' /var/log/mysql")
+
+	// A cloud that was off for years.
+	for _, node := range p.Nodes() {
+		installExpiredCertificates(t, p.rig, node)
+	}
+	p.cutPower(t, p.Nodes()...)
+	p.restorePower(t, p.Nodes()...)
+	expectService()
+	for _, node := range p.Nodes() {
+		p.sh(t, node, "test ! -e /root/expired && openssl x509 -checkend 0 -in %s", blueprint.DatabaseCertificate)
+	}
+}
+
+// installExpiredCertificates takes effect at the next boot, because a running node would renew them at once.
+func installExpiredCertificates(t *testing.T, g *rig, node string) {
+	t.Helper()
+	seed, err := g.Exec(g.ctx, node, "cat", secret.Dir+"/openstack/seed")
+	if err != nil {
+		t.Fatal(err)
+	}
+	cloud, _ := blueprint.Parse([]byte(g.run(t, node, "cat", "/root/cloud.conf")), "cloud.conf")
+	cloud.ChooseInternalTLS(true)
+	self, _ := cloud.Node(node)
+	past := cloudkeys.Node{Root: t.TempDir(), Now: time.Now().AddDate(-3, 0, 0)}
+	files, err := past.MemberCertificates(bytes.TrimSuffix(seed, []byte("\n")), cloudkeys.Settings{Generation: 1},
+		cloud.MemberCertificates(self))
+	if err != nil {
+		t.Fatal(err)
+	}
+	delete(files, blueprint.InternalAuthority)
+	for file, text := range files {
+		g.put(t, node, "/root/expired/"+path.Base(file), text)
+	}
+	g.sh(t, node, "openssl verify -CAfile %s /root/expired/mariadb.pem 2>&1 | grep 'has expired'",
+		blueprint.InternalAuthority)
+	g.put(t, node, "/etc/systemd/system/mainstay.service.d/expire.conf",
+		"[Service]\nExecStartPre=-/bin/sh -c 'cp /root/expired/* /etc/ssl/openstack && rm -r /root/expired'\n")
 }
