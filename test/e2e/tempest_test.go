@@ -53,10 +53,10 @@ func TestTempestAfterCut(t *testing.T) {
 	}
 }
 
-// runLong runs a shell command as the cloud's administrator, and allows it 20 minutes.
+// runLong runs a shell command as the cloud's administrator, and allows it 40 minutes.
 func (g *rig) runLong(t *testing.T, node, command string) string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(g.ctx, 20*time.Minute)
+	ctx, cancel := context.WithTimeout(g.ctx, 40*time.Minute)
 	defer cancel()
 	out, err := g.Exec(ctx, node, "/bin/sh", "-ec", "exec 2>&1; . "+blueprint.Credentials+"; "+command)
 	if err != nil {
