@@ -12,7 +12,10 @@ import (
 func TestQueuesAndAlarms(t *testing.T) {
 	p := replicacheck.Probe{Kind: replicacheck.RabbitMQ, State: ops.ReplicaCurrent, Serving: 2, Layout: "x"}
 	const rest = "\nrunning:2\npartitions:0\nunsynchronized:0\nok\n"
-	if r := p.Interpret("critical:2\nminority:0" + rest); r.Indispensable == "" || r.Blocked != "" {
+	if r := p.Interpret("stuck:scheduler, q-reports-plugin\ncritical:0\nminority:0" + rest); r.State != ops.ReplicaBehind {
+		t.Errorf("with stuck replicas: %+v", r)
+	}
+	if r := p.Interpret("stuck:\ncritical:2\nminority:0" + rest); r.Indispensable == "" || r.Blocked != "" {
 		t.Errorf("queues without a spare replica: %+v", r)
 	}
 	causes := map[string]string{"disk_alarm:1": "disk", "memory_alarm:1": "memory", "minority:2": "for 2"}

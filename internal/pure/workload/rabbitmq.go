@@ -42,6 +42,8 @@ func rabbitMQ() Workload {
 //
 // It counts the local quorum queues and streams by their margin: the working replicas beyond a majority.
 // A queue must be short twice, because its replicas are created and deleted one after another.
+// A replica that stays in the state await_condition rejects its leader's log. It confirms nothing, and
+// the consumers on its broker receive nothing.
 const rabbitStatus = `Running = try rabbit_nodes:list_running()
   catch error:undef -> rabbit_mnesia:cluster_nodes(running) end,
 Pids = fun(Get, Q) -> case catch amqqueue:Get(Q) of L when is_list(L) -> L; _ -> [] end end,
@@ -53,13 +55,18 @@ Short = fun() ->
   Votes = fun(Q, N) -> case {amqqueue:get_type(Q), maps:find(N, States)} of
     {_, error} -> false;
     {rabbit_quorum_queue, {ok, S}} -> lists:member(maps:get(element(1, amqqueue:get_pid(Q)), S, absent),
-      [leader, follower, candidate, pre_vote, await_condition]);
+      [leader, follower, candidate, pre_vote]);
     _ -> true end end,
   [{amqqueue:get_name(Q), Margin} || Q <- rabbit_amqqueue:list(),
     #{nodes := Members} <- [catch amqqueue:get_type_state(Q)], lists:member(node(), Members),
     Margin <- [length([N || N <- Members, Votes(Q, N)]) - length(Members) div 2 - 1],
     Margin < 0 orelse Margin =:= 0 andalso length(Members) > 2 andalso Votes(Q, node())] end,
-Lasting = case Short() of [] -> []; First -> timer:sleep(1000), First -- (First -- Short()) end,
+Twice = fun(F) -> case F() of [] -> []; First -> timer:sleep(1000), First -- (First -- F()) end end,
+Lasting = Twice(Short),
+Stuck = Twice(fun() -> case catch rabbit_quorum_queue:all_replica_states() of
+  {_, #{} = Local} -> [Id || {Id, await_condition} <- maps:to_list(Local)]; _ -> [] end end),
+io:format("stuck:~ts~n", [lists:join(", ", [element(4, amqqueue:get_name(Q)) || Q <- rabbit_amqqueue:list(),
+  {Id, _} <- [amqqueue:get_pid(Q)], lists:member(Id, Stuck)])]),
 [io:format("~s_alarm:1~n", [What]) || {{resource_limit, What, N}, _} <- rabbit_alarm:get_alarms(), N =:= node()],
 io:format("critical:~b~nminority:~b~n",
   [length([Q || {Q, 0} <- Lasting]), length([Q || {Q, Margin} <- Lasting, Margin < 0])]),
@@ -100,6 +107,8 @@ func (f fields) rabbitMQ(serving int) (State, string) {
 		return Broken, "RabbitMQ reports a network partition"
 	case running < int64(serving):
 		return Broken, fmt.Sprintf("its RabbitMQ cluster has only %d of the %d running brokers", running, serving)
+	case f["stuck"] != "": // not Broken, because a broker that has just started can pass through this state
+		return Behind, "its replicas of these queues do not follow their leaders: " + f["stuck"]
 	case stale > 0:
 		return Behind, fmt.Sprintf("%d of its queue mirrors are not synchronized", stale)
 	}
