@@ -23,6 +23,10 @@ const (
 	data  = "op start timeout=600s op stop timeout=300s op monitor interval=20s timeout=60s"
 )
 
+// briefStop is for resources that normally stop at once. An overloaded node can exceed the default
+// of 20 s, and would be fenced.
+const briefStop = "op stop timeout=100s"
+
 // KeysResource installs the current Fernet keys and certificates on each controller.
 const KeysResource = "keys-clone"
 
@@ -56,8 +60,10 @@ func (w *writer) watchLink() {
 	if w.c.Link == "" {
 		return
 	}
-	w.line("primitive link ocf:heartbeat:ethmonitor params interface=%s name=openstack-link link_status_only=true repeat_count=1 op monitor interval=2s timeout=30s", w.c.Link)
-	w.line("clone link-clone link meta interleave=true")
+	// It holds nothing that another node could take over, so its failed stop is no reason to fence.
+	w.line("primitive link ocf:heartbeat:ethmonitor params interface=%s name=openstack-link link_status_only=true "+
+		"repeat_count=1 op monitor interval=2s timeout=30s %s on-fail=block", w.c.Link, briefStop)
+	w.line("clone link-clone link meta interleave=true failure-timeout=60s")
 	w.all = append(w.all, "link-clone")
 	w.line("location only-with-link { %s } rule -inf: openstack-link eq 0", strings.Join(w.c.topology().linkDependents(), " "))
 }
@@ -88,7 +94,8 @@ func (w *writer) addresses(meta string) []string {
 	ids, meta := []string{"vip"}, meta+w.role
 	add := func(id string, a netip.Prefix) {
 		// A start fails while the link is down; that must not ban the address from the node for good.
-		w.line("primitive %s ocf:heartbeat:IPaddr2 params ip=%s cidr_netmask=%d op monitor interval=5s timeout=20s meta failure-timeout=60s%s", id, a.Addr(), a.Bits(), meta)
+		w.line("primitive %s ocf:heartbeat:IPaddr2 params ip=%s cidr_netmask=%d op monitor interval=5s timeout=20s "+
+			"%s meta failure-timeout=60s%s", id, a.Addr(), a.Bits(), briefStop, meta)
 	}
 	add("vip", w.c.Address)
 	if w.c.Public.Addr() != w.c.Address.Addr() {

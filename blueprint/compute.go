@@ -205,8 +205,8 @@ func (w *writer) writeComputeServices(h computeHosts) {
 		shared = " shared_disks=" + strconv.FormatBool(w.c.Storage.Disks.isSet())
 	}
 	w.line("primitive %s ocf:openstack:NovaEvacuate params auth_url=%q username=%s password=\"lrm://\" tenant_name=service region_name=%s "+
-		"evacuate_delay=%d evacuation_delay=0%s op monitor interval=5s timeout=120s meta failure-timeout=60s%s",
-		Evacuator, w.c.IdentityURL(), w.c.ActingUser("nova"), w.c.Region, delay, shared, w.role)
+		"evacuate_delay=%d evacuation_delay=0%s op monitor interval=5s timeout=120s %s meta failure-timeout=60s%s",
+		Evacuator, w.c.IdentityURL(), w.c.ActingUser("nova"), w.c.Region, delay, shared, briefStop, w.role)
 	w.line("location evacuation-on-controllers %s resource-discovery=never rule -inf: %s", Evacuator, formatOtherThan(listNames(w.c.Nodes)))
 	w.orderComputesAfterAPIs()
 }

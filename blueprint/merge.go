@@ -13,6 +13,7 @@ import (
 // whatever else its operator has set stay.
 func Merge(root, part *cib.Elem) (*cib.Elem, []cib.Problem) {
 	m := merger{want: map[string]*cib.Elem{}, have: map[string]bool{}, existing: resolve.AsWritten(root)}
+	m.hasOpDefaults = len(root.Path("configuration", "op_defaults").Kids()) > 0
 	part.Path("configuration", "resources").Walk(func(e *cib.Elem) bool {
 		if isResource(e) {
 			m.want[e.ID()] = e
@@ -53,6 +54,8 @@ type merger struct {
 	have     map[string]bool
 	existing *resolve.Config
 	problems []cib.Problem
+
+	hasOpDefaults bool // they may allow a stop more time than we would
 }
 
 // adopt gives the resources below an element the parameters that the cloud wants, and
@@ -78,6 +81,9 @@ func (m *merger) adopt(e *cib.Elem) *cib.Elem {
 		case "primitive":
 			kids[i] = withPacedStart(withMonitors(withParameters(kids[i], want), want), want)
 			kids[i] = withPriority(kids[i], want, m.existing)
+			if !m.hasOpDefaults {
+				kids[i] = withStop(kids[i], want)
+			}
 		case "group":
 			for member := range want.Named("primitive") {
 				if !m.have[member.ID()] {
@@ -136,6 +142,16 @@ func withMonitors(e, want *cib.Elem) *cib.Elem {
 		}) {
 			e = e.Put(e.Child("operations").Append(op))
 		}
+	}
+	return e
+}
+
+// withStop adds the stop operation to a primitive that has none.
+func withStop(e, want *cib.Elem) *cib.Elem {
+	isStop := func(op *cib.Elem) bool { return op.Get("name") == "stop" }
+	have, wanted := e.Child("operations"), want.Child("operations").Kids()
+	if i := slices.IndexFunc(wanted, isStop); i >= 0 && have != nil && !slices.ContainsFunc(have.Kids(), isStop) {
+		return e.Put(have.Append(wanted[i]))
 	}
 	return e
 }

@@ -41,3 +41,19 @@ func TestMergeGivesOldAddressesPriority(t *testing.T) {
 		}
 	}
 }
+
+func TestMergeAddsMissingStops(t *testing.T) {
+	load := func(rest string) *cib.Elem {
+		root, _, problems := crm.Load("primitive vip ocf:x:y op monitor interval=5s "+rest, cib.Empty(), crm.Update)
+		if cib.HasErrors(problems) {
+			t.Fatal(problems)
+		}
+		return root
+	}
+	const own, defaults = "op stop timeout=10s", "\nop_defaults timeout=600s"
+	for have, want := range map[string]string{"": briefStop, own: own, defaults: defaults} {
+		if got, _ := Merge(load(have), load(briefStop)); crm.Format(got) != crm.Format(load(want)) {
+			t.Errorf("%q became %s", have, crm.Format(got))
+		}
+	}
+}
