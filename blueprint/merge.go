@@ -13,7 +13,10 @@ import (
 // whatever else its operator has set stay.
 func Merge(root, part *cib.Elem) (*cib.Elem, []cib.Problem) {
 	m := merger{want: map[string]*cib.Elem{}, have: map[string]bool{}, existing: resolve.AsWritten(root)}
-	m.hasOpDefaults = len(root.Path("configuration", "op_defaults").Kids()) > 0
+	for _, set := range root.Path("configuration", "op_defaults").Kids() {
+		m.hasDefaultTimeout = m.hasDefaultTimeout ||
+			slices.ContainsFunc(set.Kids(), func(pair *cib.Elem) bool { return pair.Get("name") == "timeout" })
+	}
 	part.Path("configuration", "resources").Walk(func(e *cib.Elem) bool {
 		if isResource(e) {
 			m.want[e.ID()] = e
@@ -55,7 +58,7 @@ type merger struct {
 	existing *resolve.Config
 	problems []cib.Problem
 
-	hasOpDefaults bool // they may allow a stop more time than we would
+	hasDefaultTimeout bool // it may allow a stop more time than we would
 }
 
 // adopt gives the resources below an element the parameters that the cloud wants, and
@@ -81,7 +84,7 @@ func (m *merger) adopt(e *cib.Elem) *cib.Elem {
 		case "primitive":
 			kids[i] = withPacedStart(withMonitors(withParameters(kids[i], want), want), want)
 			kids[i] = withPriority(kids[i], want, m.existing)
-			if !m.hasOpDefaults {
+			if !m.hasDefaultTimeout {
 				kids[i] = withStop(kids[i], want)
 			}
 		case "group":
