@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"strings"
 
 	"golang.org/x/sys/unix"
 
@@ -43,6 +44,25 @@ func (dep *Deployer) lockCloud(ctx context.Context) (lock *os.File, err error) {
 	if err := dep.checkNotRestoring(); err != nil {
 		return nil, err
 	}
+	peers, err := dep.listPeers(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return dep.openLock().acquire(ctx, peers)
+}
+
+// confirmSoleCommand must precede a step that would destroy another command's work. The lock is not
+// enough for that, because another command can start while this node's daemon restarts.
+func (dep *Deployer) confirmSoleCommand(ctx context.Context) error {
+	peers, err := dep.listPeers(ctx)
+	if err != nil {
+		return err
+	}
+	return dep.openLock().confirm(ctx, peers)
+}
+
+// listPeers includes offline nodes, because a command outlives its node's daemon.
+func (dep *Deployer) listPeers(ctx context.Context) (peers []string, err error) {
 	state, err := dep.Client().Node(ctx)
 	if err != nil {
 		return nil, err
@@ -51,21 +71,18 @@ func (dep *Deployer) lockCloud(ctx context.Context) (lock *os.File, err error) {
 	if err != nil {
 		return nil, err
 	}
-	var peers []string
 	for _, n := range cluster.Nodes {
-		if n.Online && n.Kind == status.Member && n.Name != state.Self {
+		if n.Kind == status.Member && n.Name != state.Self {
 			peers = append(peers, n.Name)
 		}
 	}
-	lock, dep.exclusive, err = dep.openLock().acquire(ctx, peers)
-	return lock, err
+	return peers, nil
 }
 
-// acquire is not exclusive if a peer runs a release without the lock, or if the cluster is not
-// encrypted and so carries no tasks.
-func (l cloudLock) acquire(ctx context.Context, peers []string) (f *os.File, exclusive bool, err error) {
+// acquire tolerates peers that cannot be asked, so that a degraded cloud can still be changed.
+func (l cloudLock) acquire(ctx context.Context, peers []string) (f *os.File, err error) {
 	if f, err = os.OpenFile(l.path, os.O_CREATE|os.O_RDWR, 0o600); err != nil {
-		return nil, false, failure.Wrap(failure.CannotWrite, err).WithRemedy("run the command as root")
+		return nil, failure.Wrap(failure.CannotWrite, err).WithRemedy("run the command as root")
 	}
 	switch err = unix.FcntlFlock(f.Fd(), unix.F_OFD_SETLK, &unix.Flock_t{Type: unix.F_WRLCK}); {
 	case errors.Is(err, unix.EAGAIN):
@@ -73,31 +90,41 @@ func (l cloudLock) acquire(ctx context.Context, peers []string) (f *os.File, exc
 	case err != nil:
 		err = fmt.Errorf("lock %s: %w", l.path, err)
 	default:
-		exclusive, err = l.probePeers(ctx, peers)
+		_, err = l.probePeers(ctx, peers)
 	}
 	if err != nil {
 		f.Close()
-		return nil, false, err
+		return nil, err
 	}
-	return f, exclusive, nil
+	return f, nil
 }
 
-func (l cloudLock) probePeers(ctx context.Context, peers []string) (exclusive bool, err error) {
-	exclusive = true
+// confirm fails unless every peer reports that it runs no command.
+func (l cloudLock) confirm(ctx context.Context, peers []string) error {
+	unknown, err := l.probePeers(ctx, peers)
+	if err == nil && len(unknown) > 0 {
+		return fmt.Errorf("it is unknown whether setup also runs on %s", strings.Join(unknown, ", "))
+	}
+	return err
+}
+
+// probePeers returns the peers that cannot be asked: those that are offline or run a release without
+// the lock, and all of them if the cluster is not encrypted and so carries no tasks.
+func (l cloudLock) probePeers(ctx context.Context, peers []string) (unknown []string, err error) {
 	for _, peer := range peers {
 		result, err := l.ask(ctx, ops.DeployCloud{Node: peer, Task: probeLockTask})
 		var problem *ops.Problem
 		switch {
-		case failure.KindOf(err) == failure.NotFound: // not a member, so its commands cannot change the cluster
-		case errors.As(err, &problem) && problem.Kind == ops.Failed, result.Error != "":
-			exclusive = false
+		case failure.KindOf(err) == failure.NotFound, result.Error != "",
+			errors.As(err, &problem) && problem.Kind == ops.Failed:
+			unknown = append(unknown, peer)
 		case err != nil:
-			return false, failure.From(err).WithOutcome("nothing was changed")
+			return nil, failure.From(err).WithOutcome("nothing was changed")
 		case result.Changes > 0:
-			return false, refuseSecondCommand(peer)
+			return nil, refuseSecondCommand(peer)
 		}
 	}
-	return exclusive, nil
+	return unknown, nil
 }
 
 // probe performs probeLockTask.

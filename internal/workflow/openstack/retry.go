@@ -32,10 +32,13 @@ type stepRetrier struct {
 
 // retryStep runs a step's command until it succeeds or has had its attempts.
 func (dep *Deployer) retryStep(ctx context.Context, step blueprint.Step) error {
-	if !dep.exclusive { // another setup could write to a database between its check and its repair
-		step.Migrates = nil
+	config := func(ctx context.Context) (*cib.Elem, error) { // read before each repair
+		// Another setup could write to a database between its check and its repair.
+		if err := dep.confirmSoleCommand(ctx); err != nil {
+			return nil, err
+		}
+		return dep.Store.CIB(ctx)
 	}
-	config := func(ctx context.Context) (*cib.Elem, error) { return dep.Store.CIB(ctx) }
 	return stepRetrier{dep.runStep, dep.Infof, config, schemaRepair{[]string{"mariadb"}}, retryPause}.perform(ctx, step)
 }
 

@@ -26,8 +26,6 @@ type Deployer struct {
 	operator Operator
 	inputs   map[string]string // the operator's files that were read, by name
 	remote   bool              // another node has requested the work, and sent the inputs
-
-	exclusive bool // this command is known to be the only one that changes the cloud
 }
 
 // Operator is what a Deployer needs from its front end besides an Env.
