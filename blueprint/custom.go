@@ -101,7 +101,7 @@ func (s *site) listCustom() []Custom {
 	for _, x := range selectFor(s.Cloud, s.node, s.customizations) {
 		group := findConfigDirectory(x.Path).group
 		if slices.Contains(s.Nodes, s.node) || slices.Contains([]string{"", "nova", "neutron"}, group) {
-			out = append(out, s.keepDistributionTLS(x.Custom))
+			out = append(out, s.keepQueueSize(s.keepDistributionTLS(x.Custom)))
 		}
 	}
 	return out

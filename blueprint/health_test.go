@@ -48,3 +48,13 @@ func TestQueuesTolerateWhatControllersDo(t *testing.T) {
 		}
 	}
 }
+
+func TestOwnStartArgumentsKeepQueueSize(t *testing.T) {
+	const chosen = "'-rabbit quorum_cluster_size 3'"
+	c := &Cloud{Nodes: make([]Node, 5)}
+	for own, want := range map[string]string{"'-a b'": `"-rabbit quorum_cluster_size 5"" "'-a b'`, chosen: chosen} {
+		if got := c.keepQueueSize(Custom{Key: "RABBITMQ_SERVER_START_ARGS", Value: own}).Value; got != want {
+			t.Errorf("%s becomes %s, want %s", own, got, want)
+		}
+	}
+}
