@@ -73,10 +73,15 @@ func (r *resource) awaitStart(ctx context.Context, h healthCheck) error {
 // moves to another node is down for seconds, and clients reconnect by themselves. The first check
 // of its processes may take all of the time, because a busy systemd says nothing about the service.
 func (r *resource) awaitHealth(ctx context.Context, h healthCheck) error {
+	known := knownProcesses(r.stateFile(".processes"))
 	first, err := h.processes(ctx)
+	if codeOf(err) == agent.GenericError && ctx.Err() != nil && known.areRunning() {
+		return failf(agent.Degraded, "its processes are running, but could not be checked in time: %v", err)
+	}
 	if err != nil {
 		return err
 	}
+	known.save(first)
 	list, looked := h.processes, false
 	h.processes = func(ctx context.Context) ([]int, error) {
 		if looked {

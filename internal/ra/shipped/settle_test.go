@@ -2,9 +2,12 @@ package shipped
 
 import (
 	"context"
+	"os"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"mainstay/agent"
 )
 
 // systemd answers nothing while it reloads, which must not restart a healthy service.
@@ -18,9 +21,31 @@ func TestMonitorWaitsForSystemd(t *testing.T) {
 				return []int{1}, nil
 			}
 		}
-		r := &resource{limit: 30 * time.Second}
+		dir := t.TempDir()
+		r := &resource{Call: Call{Env: func(string) string { return dir }}, limit: 30 * time.Second}
 		if err := r.awaitHealth(t.Context(), healthCheck{slow, func(ctx context.Context, _ []int) error { return ctx.Err() }, step}); err != nil {
 			t.Error(err)
 		}
 	})
+}
+
+func TestSilentSystemdRestartsNoRunningService(t *testing.T) {
+	env := map[string]string{"HA_RSCTMP": t.TempDir()}
+	r := &resource{Call: Call{Env: func(name string) string { return env[name] }}, name: "haproxy"}
+	expired, cancel := context.WithCancel(t.Context())
+	cancel()
+	expect := func(ctx context.Context, pids []int, want agent.Code) {
+		t.Helper()
+		h := healthCheck{processes: func(context.Context) ([]int, error) { return pids, ctx.Err() },
+			judge: func(context.Context, []int) error { return nil }, every: step}
+		if err := r.awaitHealth(ctx, h); codeOf(err) != want {
+			t.Errorf("got %v, want %v", err, want)
+		}
+	}
+	expect(expired, nil, agent.GenericError)
+	expect(t.Context(), []int{os.Getpid()}, agent.OK)
+	expect(expired, nil, agent.Degraded)
+	const exited = 1 << 30
+	expect(t.Context(), []int{os.Getpid(), exited}, agent.OK)
+	expect(expired, nil, agent.GenericError)
 }
