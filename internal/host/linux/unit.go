@@ -71,6 +71,9 @@ func (u *units) act(ctx context.Context, unit, action string) (string, int, erro
 	}
 	life, end := context.WithTimeout(context.WithoutCancel(ctx), limit+cancelWithin)
 	defer end()
+	if action == "status" { // it has no job to cancel, and an agent must report before it is killed
+		life = ctx
+	}
 	m := &manager{life: life}
 	defer m.close()
 	switch action {
