@@ -20,6 +20,9 @@ const (
 	chunkSize = 64 << 10
 
 	replyTimeout = 10 * time.Second
+
+	busyRefusal = "the node is busy with another such request"
+	busyPause   = time.Second
 )
 
 // Config is what a Collector needs from the daemon.
@@ -84,7 +87,7 @@ func (c *Collector[Q]) call(ctx context.Context, peer member.NodeID, m message[Q
 // Fetch returns a member's response.
 func (c *Collector[Q]) Fetch(ctx context.Context, node member.NodeID, q Q) ([]byte, error) {
 	id := c.cfg.Bus.NewID()
-	if _, err := c.call(ctx, node, message[Q]{ID: id, Request: &q}, replyTimeout); err != nil {
+	if err := c.submit(ctx, node, message[Q]{ID: id, Request: &q}); err != nil {
 		return nil, err
 	}
 	var archive []byte
@@ -100,9 +103,25 @@ func (c *Collector[Q]) Fetch(ctx context.Context, node member.NodeID, q Q) ([]by
 	return nil, fmt.Errorf("the node sent more than %d bytes", MaxArchive)
 }
 
+// submit waits for a busy member, so that one operator's query does not abort another's change halfway.
+// A refused request has had no effect.
+func (c *Collector[Q]) submit(ctx context.Context, node member.NodeID, request message[Q]) error {
+	for waited := time.Duration(0); ; waited += busyPause {
+		response, err := c.call(ctx, node, request, replyTimeout)
+		if response.Error != busyRefusal || waited >= c.cfg.Timeout {
+			return err
+		}
+		pause, cancel := c.cfg.Bus.WithTimeout(ctx, busyPause)
+		<-pause.Done()
+		if cancel(); ctx.Err() != nil {
+			return err
+		}
+	}
+}
+
 func (c *Collector[Q]) serve(client member.NodeID, request message[Q]) {
 	if !c.cfg.Concurrent && !c.busy.CompareAndSwap(false, true) {
-		c.topic.SendTo(client, message[Q]{ID: request.ID, Error: "the node is busy with another such request"})
+		c.topic.SendTo(client, message[Q]{ID: request.ID, Error: busyRefusal})
 		return
 	}
 	rest, err := c.transfer(client, request)

@@ -42,3 +42,23 @@ func TestFetch(t *testing.T) {
 		}
 	})
 }
+
+func TestFetchWaitsForBusyNode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		release, results := make(chan struct{}), make(chan error, 2)
+		c := New(Config[int]{Service: "report", Timeout: time.Minute,
+			Bus:     bustest.NewNetwork(protocol.Latest, 1).Buses[1],
+			Collect: func(context.Context, int) ([]byte, error) { <-release; return nil, nil }})
+		for i := range cap(results) {
+			go func() {
+				_, err := c.Fetch(t.Context(), 1, i)
+				results <- err
+			}()
+			synctest.Wait()
+		}
+		close(release)
+		if err := errors.Join(<-results, <-results); err != nil {
+			t.Error(err)
+		}
+	})
+}
