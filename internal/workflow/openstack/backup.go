@@ -161,7 +161,7 @@ func (b *backupRun) check(ctx context.Context, servers []string) error {
 	}
 	if s.isChangingPasswords() || s.convertsToTLS() {
 		return failure.Newf(failure.Unsafe, "a change of passwords or of internal TLS is unfinished").
-			WithRemedy("complete \"mainstay openstack apply --all\" first")
+			WithRemedy("complete \"mainstay openstack apply --all\" first, with --change-passwords for passwords")
 	}
 	b.secrets, b.manifest.Release = s.secrets, int(s.cloud.Release)
 	return s.checkPasswords() // a restore would reject the archive
