@@ -81,7 +81,8 @@ func describeDegraded(list []degradation) ops.Alarm {
 		}
 		text += ": " + first.reason
 	}
-	return ops.Alarm{Kind: DegradedAlarm, Source: first.resource, Text: text, Remedy: "correct the cause; the cluster does not restart a degraded resource"}
+	return ops.Alarm{Kind: DegradedAlarm, Source: first.resource, Text: text,
+		Remedy: "if this lasts, correct the cause; this state alone causes no restart"}
 }
 
 func findDegraded(state *cib.Elem) []degradation {
