@@ -3,7 +3,11 @@ package shipped
 import (
 	"encoding/json"
 	"os"
+	"time"
 )
+
+// evidenceLifetime limits how long a service stays unchecked, because a running process may also hang.
+const evidenceLifetime = 3 * time.Minute
 
 // knownProcesses is the file with the processes that a resource's last monitor found. They are the
 // evidence that the service still runs while systemd, which answers nothing during a reload, is silent.
@@ -26,6 +30,9 @@ func (k knownProcesses) save(pids []int) {
 
 // areRunning requires all of them, because a helper process can outlive its service.
 func (k knownProcesses) areRunning() bool {
+	if info, err := os.Stat(string(k)); err != nil || time.Since(info.ModTime()).Abs() > evidenceLifetime {
+		return false
+	}
 	var times startTimes
 	text, err := os.ReadFile(string(k))
 	if err != nil || json.Unmarshal(text, &times) != nil {

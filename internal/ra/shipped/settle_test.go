@@ -45,6 +45,10 @@ func TestSilentSystemdRestartsNoRunningService(t *testing.T) {
 	expect(expired, nil, agent.GenericError)
 	expect(t.Context(), []int{os.Getpid()}, agent.OK)
 	expect(expired, nil, agent.Degraded)
+	if err := os.Chtimes(r.stateFile(".processes"), time.Time{}, time.Now().Add(-2*evidenceLifetime)); err != nil {
+		t.Fatal(err)
+	}
+	expect(expired, nil, agent.GenericError)
 	const exited = 1 << 30
 	expect(t.Context(), []int{os.Getpid(), exited}, agent.OK)
 	expect(expired, nil, agent.GenericError)
