@@ -172,6 +172,9 @@ func describeAttributes(f facts, root *cib.Elem) {
 				if strings.HasPrefix(name, "last-failure-") {
 					value = "TIME"
 				}
+				if strings.HasPrefix(name, "fence-loop-") { // Pacemaker keeps no record of repeated fencing
+					continue
+				}
 				if name != "#feature-set" && (name != "shutdown" || value != "0") {
 					f[fmt.Sprintf("%s attribute %s of %s", kind, name, node)] = value
 				}
