@@ -105,7 +105,9 @@ func (c restoredCloud) listObjects() (create, verify string) {
 			`assert c.network.find_network("shop").subnet_ids`},
 		{"cinder", `c.create_volume(1, name="orders", wait=True)`,
 			`c.create_volume_snapshot(c.get_volume("orders").id, wait=True)`},
-		{"cinder", `c.block_storage.reset_volume_status(c.create_volume(1, name="spared", wait=True), "deleting")`,
+		// Cinder's API refuses to set this status.
+		{"cinder", `c.create_volume(1, name="spared", wait=True); import subprocess
+subprocess.check_call(["mariadb", "cinder", "-e", "UPDATE volumes SET status='deleting' WHERE display_name='spared'"])`,
 			`assert c.get_volume("spared").status == "error_deleting"`},
 		{"nova", `c.create_flavor("tiny", 64, 1, 1, flavorid="1"); boot("till", host); boot("late", host)
 c.compute.stop_server(c.compute.find_server("late")); wait(lambda: c.get_server("late").status == "SHUTOFF")`,
