@@ -86,9 +86,13 @@ func (d deferral) covers(a *graph.Action) bool {
 		slices.ContainsFunc(d.exclusions, func(x exclusion) bool { return x.covers(a) }) && !d.running[operationOf(a)]
 }
 
-// findDeferral returns what has to wait for those operations that are still in progress.
-func (c *Control) findDeferral(awaited []awaitedOperation) deferral {
+// findDeferral returns what has to wait in a plan for those operations that are still in progress.
+func (c *Control) findDeferral(awaited []awaitedOperation, plan *sched.Result) deferral {
 	d := deferral{activations: map[string]bool{}, running: map[operation]bool{}}
+	if len(awaited) == 0 {
+		return d
+	}
+	stops := findRequestedStops(plan)
 	for _, op := range awaited {
 		if !c.stillAwaited(op) {
 			continue
@@ -96,8 +100,12 @@ func (c *Control) findDeferral(awaited []awaitedOperation) deferral {
 		for _, id := range op.dependents {
 			d.activations[id] = true
 		}
-		if !op.excluded.isEmpty() {
-			d.exclusions, d.running[operationOf(op.action)] = append(d.exclusions, op.excluded), true
+		excluded := op.excluded
+		if stops.includePeerOf(op.action) {
+			excluded.primitives = append(slices.Clone(excluded.primitives), primitiveID(op.action.Rsc.ID))
+		}
+		if !excluded.isEmpty() {
+			d.exclusions, d.running[operationOf(op.action)] = append(d.exclusions, excluded), true
 		}
 	}
 	return d
@@ -107,7 +115,7 @@ func (c *Control) findDeferral(awaited []awaitedOperation) deferral {
 // resource has to. The result of the awaited operation causes the next plan.
 func (c *Control) deferDependents(res *sched.Result) (*sched.Result, bool) {
 	c.awaited = slices.DeleteFunc(c.awaited, func(op awaitedOperation) bool { return !c.stillAwaited(op) })
-	deferred := c.findDeferral(c.awaited)
+	deferred := c.findDeferral(c.awaited, res)
 	if deferred.isEmpty() {
 		return res, false
 	}

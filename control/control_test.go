@@ -115,6 +115,10 @@ func count[T Effect](s *stage) int {
 func (s *stage) answer(o Order, status agent.Status, rc agent.Code) {
 	s.t.Helper()
 	a := o.Action
+	if a.Task == "notify" { // a node does not record it
+		s.update(replica.Update{Completes: []string{o.Key.String()}})
+		return
+	}
 	interval := a.Attr("CRM_meta_interval")
 	id := a.Rsc.ID + "_last_0"
 	if interval == "" {

@@ -96,7 +96,7 @@ func (c *Control) computed(in Computed) {
 	}
 	c.job = nil
 	if in.job.purpose == forOvertaking {
-		c.overtakeFor(c.verifying.orderAfterProbes(in.job.root, in.result).Graph)
+		c.overtakeFor(c.verifying.orderAfterProbes(in.job.root, in.result))
 		return
 	}
 	c.adopt(in.job, in.result)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"mainstay/graph"
+	"mainstay/sched"
 	"mainstay/transit"
 )
 
@@ -41,14 +42,14 @@ func (c *Control) overtake() {
 }
 
 // overtakeFor continues overtake with the new plan. That is not executed, so it may be stale.
-func (c *Control) overtakeFor(g *graph.Graph) {
+func (c *Control) overtakeFor(plan *sched.Result) {
 	queued, ok := c.queuedOrders()
 	if !ok {
 		c.linger()
 		return
 	}
-	busy := c.transit.InFlight()
-	if deferred := c.findDeferral(c.findAwaited()); !deferred.isEmpty() {
+	g, busy := plan.Graph, c.transit.InFlight()
+	if deferred := c.findDeferral(c.findAwaited(), plan); !deferred.isEmpty() {
 		g = deferred.removeFrom(g)
 	}
 	if slices.ContainsFunc(firstActions(transit.Start{Graph: g}), func(a *graph.Action) bool { return !concerned(busy, a) }) {

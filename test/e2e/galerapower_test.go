@@ -213,3 +213,30 @@ func TestGaleraLeave(t *testing.T) {
 	elected.whole(t, o.rig)
 	o.are(t, 1, 2, 3)
 }
+
+// TestGaleraStopDuringJoin stops the resource after the first server has taken a commit, and before the
+// others have seen it run. If it stopped at once, they would bootstrap without that commit.
+func TestGaleraStopDuringJoin(t *testing.T) {
+	o := openOrders(t, elected)
+	o.outage(t, "node3")
+	signalAgents := func(signal string) {
+		for _, n := range o.others("node3") {
+			o.sh(t, n, "pkill -%s -f '[m]ainstay/galera start'", signal)
+		}
+	}
+	signalAgents("STOP")
+	o.restorePower(t, "node3")
+	o.cluster(t, elected.limit, "node3 to bootstrap", func(*ops.Status) bool {
+		return strings.Contains(o.sh(t, "node3", "crm_mon -1"), "Started: [ node3 ]")
+	})
+	o.add(t, "node3")
+	o.sh(t, "node1", "crm_resource -r db-clone --meta -p target-role -v Stopped")
+	// Once this resource runs, the DC has planned again without waiting for the starts.
+	o.sh(t, "node1", "mainstay crm configure primitive later ocf:heartbeat:Dummy")
+	o.cluster(t, time.Minute, "the next transition", started("later", 1))
+	o.add(t, "node3")
+	signalAgents("CONT")
+	o.sh(t, "node1", "mainstay resource stop db-clone --wait && mainstay resource start db-clone")
+	elected.whole(t, o.rig)
+	o.are(t, 1, 2, 3, 4, 5)
+}
