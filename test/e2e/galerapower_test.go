@@ -227,7 +227,7 @@ func TestGaleraStopDuringJoin(t *testing.T) {
 	signalAgents("STOP")
 	o.restorePower(t, "node3")
 	o.cluster(t, elected.limit, "node3 to bootstrap", func(*ops.Status) bool {
-		return strings.Contains(o.sh(t, "node3", "crm_mon -1"), "Started: [ node3 ]")
+		return strings.Contains(o.sh(t, "node1", "crm_mon -1"), "Started: [ node3 ]")
 	})
 	o.add(t, "node3")
 	o.sh(t, "node1", "crm_resource -r db-clone --meta -p target-role -v Stopped")
