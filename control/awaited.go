@@ -60,12 +60,12 @@ func (c *Control) listDependents(a *graph.Action, owed []transit.Owed) (ids []st
 }
 
 // activates reports whether an action starts or promotes a resource, or announces that.
-func activates(a *graph.Action) bool {
-	task := a.Task
-	if task == "notify" {
-		task = a.Attr("CRM_meta_notify_operation")
-	}
-	return a.Kind == graph.Resource && a.Rsc != nil && (task == "start" || task == "promote")
+func activates(a *graph.Action) bool { return performs(a, "start") || performs(a, "promote") }
+
+// performs reports whether an action is that task of a resource, or a notification about it.
+func performs(a *graph.Action, task string) bool {
+	return a.Kind == graph.Resource && a.Rsc != nil &&
+		(a.Task == task || a.Task == "notify" && a.Attr("CRM_meta_notify_operation") == task)
 }
 
 func (c *Control) stillAwaited(op awaitedOperation) bool {
@@ -75,24 +75,23 @@ func (c *Control) stillAwaited(op awaitedOperation) bool {
 // deferral is what has to wait for some operations.
 type deferral struct {
 	activations map[string]bool // of primitives
+	stops       map[string]bool // of primitives
 	exclusions  []exclusion
 	running     map[operation]bool // a plan repeats their orders in order to get their results
 }
 
-func (d deferral) isEmpty() bool { return len(d.activations)+len(d.exclusions) == 0 }
+func (d deferral) isEmpty() bool { return len(d.activations)+len(d.stops)+len(d.exclusions) == 0 }
 
 func (d deferral) covers(a *graph.Action) bool {
 	return activates(a) && d.activations[primitiveID(a.Rsc.ID)] ||
+		performs(a, "stop") && d.stops[primitiveID(a.Rsc.ID)] ||
 		slices.ContainsFunc(d.exclusions, func(x exclusion) bool { return x.covers(a) }) && !d.running[operationOf(a)]
 }
 
 // findDeferral returns what has to wait in a plan for those operations that are still in progress.
 func (c *Control) findDeferral(awaited []awaitedOperation, plan *sched.Result) deferral {
 	d := deferral{activations: map[string]bool{}, running: map[operation]bool{}}
-	if len(awaited) == 0 {
-		return d
-	}
-	stops := findRequestedStops(plan)
+	var cloneStarts []*graph.Action
 	for _, op := range awaited {
 		if !c.stillAwaited(op) {
 			continue
@@ -100,13 +99,15 @@ func (c *Control) findDeferral(awaited []awaitedOperation, plan *sched.Result) d
 		for _, id := range op.dependents {
 			d.activations[id] = true
 		}
-		excluded := op.excluded
-		if stops.includePeerOf(op.action) {
-			excluded.primitives = append(slices.Clone(excluded.primitives), primitiveID(op.action.Rsc.ID))
+		if !op.excluded.isEmpty() {
+			d.exclusions, d.running[operationOf(op.action)] = append(d.exclusions, op.excluded), true
 		}
-		if !excluded.isEmpty() {
-			d.exclusions, d.running[operationOf(op.action)] = append(d.exclusions, excluded), true
+		if op.action.Task == "start" && op.action.Attr("CRM_meta_clone") != "" {
+			cloneStarts = append(cloneStarts, op.action)
 		}
+	}
+	if len(cloneStarts) > 0 {
+		d.stops = findHeldStops(cloneStarts, d.removeFrom(plan.Graph), plan.Status)
 	}
 	return d
 }
@@ -132,6 +133,13 @@ func (c *Control) deferDependents(res *sched.Result) (*sched.Result, bool) {
 
 // removeFrom returns a graph without the deferred actions, and without those that wait for them.
 func (d deferral) removeFrom(g *graph.Graph) *graph.Graph {
+	reduced, delayed := *g, d.findDelayed(g)
+	reduced.Actions = slices.DeleteFunc(slices.Clone(g.Actions), func(a *graph.Action) bool { return delayed[a.ID] })
+	return &reduced
+}
+
+// findDelayed returns the IDs of the deferred actions, and of those that wait for them.
+func (d deferral) findDelayed(g *graph.Graph) map[int]bool {
 	next, removed := map[int][]int{}, map[int]bool{}
 	var queue []int
 	for _, a := range g.Actions {
@@ -147,7 +155,5 @@ func (d deferral) removeFrom(g *graph.Graph) *graph.Graph {
 			removed[id], queue = true, append(queue, next[id]...)
 		}
 	}
-	reduced := *g
-	reduced.Actions = slices.DeleteFunc(slices.Clone(g.Actions), func(a *graph.Action) bool { return removed[a.ID] })
-	return &reduced
+	return removed
 }

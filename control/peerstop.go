@@ -4,41 +4,62 @@ import (
 	"slices"
 
 	"mainstay/graph"
-	"mainstay/sched"
 	"mainstay/status"
 )
 
-// requestedStops holds, by primitive, the nodes on which a plan stops a clone instance because of
-// standby or target-role. Such a stop waits for an instance that is starting, as it does in Pacemaker:
-// that instance may be joining this one, and would otherwise go on with older data.
-//
-// Other stops do not wait. They may be part of a recovery, or follow a loss of quorum or of a ticket.
-type requestedStops map[string][]string
-
-func findRequestedStops(plan *sched.Result) requestedStops {
-	inStandby, disabled := map[string]bool{}, map[string]bool{}
-	for _, n := range plan.Status.Nodes {
-		inStandby[n.Name] = n.Standby && !n.StandbyOnFail
+// findHeldStops returns the primitives whose clone instances must not stop yet, because another instance
+// is starting. That one may be joining them, and would otherwise go on with older data. Pacemaker waits
+// in every case; here a stop waits only if nothing urgent depends on it.
+func findHeldStops(starts []*graph.Action, plan *graph.Graph, cluster *status.Cluster) map[string]bool {
+	held := map[string]bool{}
+	if mayLackRightToRun(cluster) {
+		return held
 	}
-	plan.Status.Each(func(r *status.Resource) {
-		if r.TargetRole == status.Stopped {
-			disabled[primitiveID(r.ID)] = true
+	for _, start := range starts {
+		id := primitiveID(start.Rsc.ID)
+		stopsPeer := func(a *graph.Action) bool {
+			return a.Task == "stop" && changesState(a) && a.Node != start.Node && primitiveID(a.Rsc.ID) == id
 		}
-	})
-	stops := requestedStops{}
-	for _, a := range plan.Graph.Actions {
-		if a.Task != "stop" || !changesState(a) || a.Attr("CRM_meta_clone") == "" {
+		if held[id] || !slices.ContainsFunc(plan.Actions, stopsPeer) {
 			continue
 		}
-		if id := primitiveID(a.Rsc.ID); disabled[id] || inStandby[a.Node] {
-			stops[id] = append(stops[id], a.Node)
+		delayed := deferral{stops: map[string]bool{id: true}}.findDelayed(plan)
+		isUrgent := findUrgency(cluster)
+		if !slices.ContainsFunc(plan.Actions, func(a *graph.Action) bool { return delayed[a.ID] && isUrgent(a) }) {
+			held[id] = true
 		}
 	}
-	return stops
+	return held
 }
 
-// includePeerOf reports whether another instance is to stop while an action starts one.
-func (s requestedStops) includePeerOf(a *graph.Action) bool {
-	return a.Task == "start" &&
-		slices.ContainsFunc(s[primitiveID(a.Rsc.ID)], func(node string) bool { return node != a.Node })
+// mayLackRightToRun reports whether another partition or site may be about to take resources over.
+func mayLackRightToRun(cluster *status.Cluster) bool {
+	isLost := func(t status.Ticket) bool { return !t.Granted || t.Standby }
+	return !cluster.Quorate || slices.ContainsFunc(cluster.Tickets, isLost)
+}
+
+// findUrgency returns a test for actions that bring a service back, recover from a failure, or
+// let a node leave.
+func findUrgency(cluster *status.Cluster) func(*graph.Action) bool {
+	type instance struct{ primitive, node string }
+	failed, leaving := map[instance]bool{}, map[string]bool{}
+	cluster.Each(func(r *status.Resource) {
+		for _, p := range r.Places {
+			if r.Failed {
+				failed[instance{primitiveID(r.ID), p.Node}] = true
+			}
+		}
+	})
+	for _, n := range cluster.Nodes {
+		leaving[n.Name] = n.Shutdown || n.StandbyOnFail
+	}
+	return func(a *graph.Action) bool {
+		switch {
+		case a.Kind == graph.Pseudo || a.Task == "notify":
+			return false
+		case a.Kind == graph.Resource && a.Rsc != nil && a.Task == "stop":
+			return leaving[a.Node] || failed[instance{primitiveID(a.Rsc.ID), a.Node}]
+		}
+		return true
+	}
 }

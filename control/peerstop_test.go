@@ -6,6 +6,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/graph"
 )
 
 // startingBesidePeer is a stage on which the clone of app runs on n1, and has begun to start on n2.
@@ -24,20 +25,29 @@ func startingBesidePeer(t *testing.T, notify string) (*stage, Order) {
 	return s, start
 }
 
+func (s *stage) disable(meta string) {
+	s.edit(cib.OpModify, "resources", `<meta_attributes id="`+meta+`">
+		<nvpair id="role" name="target-role" value="Stopped"/></meta_attributes>`)
+}
+
 // A Galera member that loses its only peer during the start bootstraps without that peer's commits.
-func TestRequestedStopWaitsForStartingPeer(t *testing.T) {
-	for name, request := range map[string]func(*stage){
-		"standby": func(s *stage) { s.setAttribute("standby", "on") },
-		"target-role": func(s *stage) {
-			s.edit(cib.OpModify, "resources", `<meta_attributes id="cm">
-				<nvpair id="ct" name="target-role" value="stopped"/></meta_attributes>`)
+func TestStopWaitsForStartingPeer(t *testing.T) {
+	for name, cause := range map[string]func(*stage){
+		"standby":     func(s *stage) { s.setAttribute("standby", "on") },
+		"target-role": func(s *stage) { s.disable("cm") },
+		"ban": func(s *stage) {
+			s.edit(cib.OpCreate, "constraints", `<rsc_location id="b" rsc="c" score="-INFINITY" node="n1"/>`)
+		},
+		"dependency": func(s *stage) {
+			s.edit(cib.OpCreate, "constraints", `<rsc_order id="o1" first="db" then="c"/>`)
+			s.disable("m")
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, notify := range []string{"false", "true"} {
 				for _, newMembership := range []bool{false, true} {
 					s, start := startingBesidePeer(t, notify)
-					request(s)
+					cause(s)
 					s.expectWait(start, "app_stop_0 n1", newMembership)
 				}
 			}
@@ -45,21 +55,46 @@ func TestRequestedStopWaitsForStartingPeer(t *testing.T) {
 	}
 }
 
-func TestOtherStopsDoNotWaitForStartingPeer(t *testing.T) {
-	for want, cause := range map[string]func(*stage){
-		"app_stop_0 n1": func(s *stage) {
-			s.edit(cib.OpCreate, "constraints", `<rsc_location id="link" rsc="c"><rule id="r" score="-INFINITY">
-				<expression id="e" attribute="link" operation="eq" value="down"/></rule></rsc_location>`)
-			s.setAttribute("link", "down")
+func TestUrgentStopDoesNotWaitForStartingPeer(t *testing.T) {
+	for name, cause := range map[string]func(*stage){
+		"quorum":   func(s *stage) { s.root = s.root.With("have-quorum", "0") },
+		"shutdown": func(s *stage) { s.setAttribute("shutdown", "1700000000") },
+		"ticket": func(s *stage) {
+			s.edit(cib.OpCreate, "constraints", `<rsc_ticket id="t" rsc="c" ticket="site" loss-policy="stop"/>`)
 		},
-		"switch_stop_0 n1": func(s *stage) { s.setAttribute("standby", "on") },
+		"failure": func(s *stage) {
+			app := &graph.Rsc{ID: "app", Class: "ocf", Provider: "sim", Type: "Dummy"}
+			s.report("n1", app, "app_last_failure_0", "app_asyncmon_0", "asyncmon", "0",
+				Key{UUID: "other"}.String(), agent.Done, agent.GenericError)
+		},
+		"a start follows": func(s *stage) {
+			s.edit(cib.OpCreate, "constraints", `<rsc_order id="o1" kind="Optional" symmetrical="false"
+				first="c" first-action="stop" then="switch" then-action="start"/>`)
+		},
 	} {
-		s, start := startingBesidePeer(t, "false")
-		cause(s)
-		s.wait(overtime)
-		done := s.obey(func(o Order) bool { return o.Action.Key == start.Action.Key && o.Node == start.Node })
-		if !slices.Contains(done, want) {
-			t.Errorf("during %s: %v, want %s", start.Action.Key, done, want)
-		}
+		t.Run(name, func(t *testing.T) {
+			s, start := startingBesidePeer(t, "false")
+			cause(s)
+			s.setAttribute("standby", "on")
+			s.expectBeside(start, "app_stop_0 n1")
+		})
+	}
+}
+
+func TestWaitingStopDelaysNoOtherResource(t *testing.T) {
+	s, start := startingBesidePeer(t, "false")
+	s.setAttribute("standby", "on")
+	s.expectBeside(start, "switch_start_0 n2")
+}
+
+// expectBeside checks that an action is ordered while another is still running.
+func (s *stage) expectBeside(running Order, want string) {
+	s.t.Helper()
+	s.wait(overtime)
+	done := s.obey(func(o Order) bool {
+		return o.Action.Rsc == nil || o.Action.Key == running.Action.Key && o.Node == running.Node
+	})
+	if !slices.Contains(done, want) {
+		s.t.Errorf("during %s: %v, want %s", running.Action.Key, done, want)
 	}
 }
