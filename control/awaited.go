@@ -4,7 +4,9 @@ import (
 	"slices"
 	"time"
 
+	"mainstay/cib"
 	"mainstay/cib/option"
+	"mainstay/cib/resolve"
 	"mainstay/graph"
 	"mainstay/sched"
 	"mainstay/transit"
@@ -17,6 +19,7 @@ type awaitedOperation struct {
 	action     *graph.Action
 	dependents []string // primitives that must not be started or promoted yet
 	excluded   exclusion
+	joins      bool          // it starts a clone instance
 	deadline   time.Duration // when a result is no longer expected
 }
 
@@ -33,7 +36,7 @@ func (c *Control) findAwaited() []awaitedOperation {
 	for _, a := range c.transit.InFlight() {
 		op := awaitedOperation{action: a, excluded: exclusions.find(a)}
 		if (a.Task == "start" || a.Task == "promote") && a.Attr("CRM_meta_clone") != "" {
-			op.dependents = c.listDependents(a, owed)
+			op.dependents, op.joins = c.listDependents(a, owed), a.Task == "start"
 		} else if op.excluded.isEmpty() {
 			continue
 		}
@@ -42,6 +45,47 @@ func (c *Control) findAwaited() []awaitedOperation {
 		awaited = append(awaited, op)
 	}
 	return awaited
+}
+
+// inheritCloneStarts awaits the starts of clone instances that an earlier DC has ordered.
+func (c *Control) inheritCloneStarts() {
+	var config *resolve.Config
+	for _, start := range listPendingStarts(c.root) {
+		isKnown := func(op awaitedOperation) bool { return operationOf(op.action) == operationOf(start) }
+		if slices.ContainsFunc(c.awaited, isKnown) {
+			continue
+		}
+		if config == nil {
+			config = resolve.New(c.root, c.now.Wall)
+		}
+		if r := config.Resource(primitiveID(start.Rsc.ID)); isCloned(r) {
+			deadline := c.now.Mono + r.Operation("start", 0).Timeout + c.duration(option.ClusterDelay)
+			c.awaited = append(c.awaited, awaitedOperation{action: start, joins: true, deadline: deadline})
+		}
+	}
+}
+
+// listPendingStarts returns the starts that have begun according to the operation history.
+func listPendingStarts(root *cib.Elem) (starts []*graph.Action) {
+	for state := range root.Child("status").Named("node_state") {
+		for history := range state.Path("lrm", "lrm_resources").Named("lrm_resource") {
+			last := history.ChildID("lrm_rsc_op", history.ID()+"_last_0")
+			if last.Get("operation") == "start" && pending(last) {
+				starts = append(starts, &graph.Action{
+					Kind: graph.Resource, Task: "start", Node: state.Get("uname"), Rsc: &graph.Rsc{ID: history.ID()}})
+			}
+		}
+	}
+	return starts
+}
+
+func isCloned(r *resolve.Resource) bool {
+	for r != nil && r.Parent != nil {
+		if r = r.Parent; r.Elem().Name() != "group" {
+			return true
+		}
+	}
+	return false
 }
 
 // listDependents returns the primitives whose activation waits for that of a clone instance.
@@ -102,12 +146,13 @@ func (c *Control) findDeferral(awaited []awaitedOperation, plan *sched.Result) d
 		if !op.excluded.isEmpty() {
 			d.exclusions, d.running[operationOf(op.action)] = append(d.exclusions, op.excluded), true
 		}
-		if op.action.Task == "start" && op.action.Attr("CRM_meta_clone") != "" {
+		if op.joins {
 			cloneStarts = append(cloneStarts, op.action)
 		}
 	}
 	if len(cloneStarts) > 0 {
-		d.stops = findHeldStops(cloneStarts, d.removeFrom(plan.Graph), plan.Status)
+		stops := peerStops{root: c.root, now: c.now.Wall, cluster: plan.Status}
+		d.stops = stops.findHeld(cloneStarts, d.removeFrom(plan.Graph))
 	}
 	return d
 }

@@ -2,7 +2,9 @@ package control
 
 import (
 	"slices"
+	"strconv"
 	"testing"
+	"time"
 
 	"mainstay/agent"
 	"mainstay/cib"
@@ -38,6 +40,10 @@ func TestStopWaitsForStartingPeer(t *testing.T) {
 		"ban": func(s *stage) {
 			s.edit(cib.OpCreate, "constraints", `<rsc_location id="b" rsc="c" score="-INFINITY" node="n1"/>`)
 		},
+		"ticket of another resource": func(s *stage) {
+			s.edit(cib.OpCreate, "constraints", `<rsc_ticket id="t" rsc="db" ticket="site" loss-policy="stop"/>`)
+			s.setAttribute("standby", "on")
+		},
 		"dependency": func(s *stage) {
 			s.edit(cib.OpCreate, "constraints", `<rsc_order id="o1" first="db" then="c"/>`)
 			s.disable("m")
@@ -57,8 +63,12 @@ func TestStopWaitsForStartingPeer(t *testing.T) {
 
 func TestUrgentStopDoesNotWaitForStartingPeer(t *testing.T) {
 	for name, cause := range map[string]func(*stage){
-		"quorum":   func(s *stage) { s.root = s.root.With("have-quorum", "0") },
-		"shutdown": func(s *stage) { s.setAttribute("shutdown", "1700000000") },
+		"quorum":                      func(s *stage) { s.root = s.root.With("have-quorum", "0") },
+		"started during the shutdown": func(s *stage) { s.setAttribute("shutdown", strconv.Itoa(began)) },
+		"ticket of a dependency": func(s *stage) {
+			s.edit(cib.OpCreate, "constraints", `<rsc_order id="o1" first="db" then="c"/>`)
+			s.edit(cib.OpCreate, "constraints", `<rsc_ticket id="t" rsc="db" ticket="site" loss-policy="stop"/>`)
+		},
 		"ticket": func(s *stage) {
 			s.edit(cib.OpCreate, "constraints", `<rsc_ticket id="t" rsc="c" ticket="site" loss-policy="stop"/>`)
 		},
@@ -79,6 +89,58 @@ func TestUrgentStopDoesNotWaitForStartingPeer(t *testing.T) {
 			s.expectBeside(start, "app_stop_0 n1")
 		})
 	}
+}
+
+func TestShutdownWaitsForStartingPeer(t *testing.T) {
+	for _, notify := range []string{"false", "true"} {
+		s, start := startingBesidePeer(t, notify)
+		s.wait(2 * time.Second)
+		s.setAttribute("shutdown", strconv.FormatInt(s.at().Wall.Unix(), 10))
+		leaves := false
+		skip := func(o Order) bool {
+			leaves = leaves || o.Action.Task == "do_shutdown"
+			if o.Action.Key == start.Action.Key {
+				start = o
+			}
+			return o.Action.Rsc == nil || o.Key == start.Key
+		}
+		s.wait(overtime)
+		if done := s.obey(skip); leaves || slices.Contains(done, "app_stop_0 n1") {
+			t.Fatalf("during the start: %v, leaves: %v", done, leaves)
+		}
+		s.answer(start, agent.Done, agent.OK)
+		s.wait(overtime)
+		if done := s.obey(skip); !slices.Contains(done, "app_stop_0 n1") || !leaves {
+			t.Fatalf("after the start: %v, leaves: %v", done, leaves)
+		}
+	}
+}
+
+// replaceDC gives the stage a control that has ordered nothing yet.
+func (s *stage) replaceDC() {
+	s.c = New(Config{Self: 1, Name: "n1", Nodes: 2, UUID: "next", FirstNumber: 1}, func() time.Duration { return 0 })
+	s.out = nil
+	s.sync(false, 1, 2)
+}
+
+func TestNewDCWaitsForStartingPeer(t *testing.T) {
+	for _, notify := range []string{"false", "true"} {
+		for _, newMembership := range []bool{false, true} {
+			s, start := startingBesidePeer(t, notify)
+			s.disable("cm")
+			s.replaceDC()
+			s.expectWait(start, "app_stop_0 n1", newMembership)
+		}
+	}
+}
+
+func TestNewDCGivesUpOnStartWithoutResult(t *testing.T) {
+	s, start := startingBesidePeer(t, "false")
+	s.disable("cm")
+	s.replaceDC()
+	s.obey(nil)
+	s.wait(2 * time.Minute)
+	s.expectBeside(start, "app_stop_0 n1")
 }
 
 func TestWaitingStopDelaysNoOtherResource(t *testing.T) {

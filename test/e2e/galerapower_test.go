@@ -214,9 +214,22 @@ func TestGaleraLeave(t *testing.T) {
 	o.are(t, 1, 2, 3)
 }
 
-// TestGaleraStopDuringJoin stops the resource after the first server has taken a commit, and before the
-// others have seen it run. If it stopped at once, they would bootstrap without that commit.
+// TestGaleraStopDuringJoin stops the first server after it has taken a commit, and before the others have
+// seen it run. If it stopped at once, they would bootstrap without that commit.
 func TestGaleraStopDuringJoin(t *testing.T) {
+	const disable = "crm_resource -r db-clone --meta -p target-role -v Stopped"
+	const enable = "mainstay resource stop db-clone --wait && mainstay resource start db-clone"
+	t.Run("target-role", func(t *testing.T) { stopDuringJoin(t, disable, enable) })
+	t.Run("shutdown", func(t *testing.T) {
+		// A start that ends in the same second as the request counts as interrupted by it.
+		stopDuringJoin(t, "sleep 1; systemctl stop --no-block mainstay",
+			"systemctl stop mainstay && systemctl start mainstay")
+	})
+}
+
+// stopDuringJoin runs one command on the first server's node before the others join, and one afterwards.
+func stopDuringJoin(t *testing.T, stop, resume string) {
+	t.Helper()
 	o := openOrders(t, elected)
 	o.outage(t, "node3")
 	signalAgents := func(signal string) {
@@ -230,13 +243,13 @@ func TestGaleraStopDuringJoin(t *testing.T) {
 		return strings.Contains(o.sh(t, "node1", "crm_mon -1"), "Started: [ node3 ]")
 	})
 	o.add(t, "node3")
-	o.sh(t, "node1", "crm_resource -r db-clone --meta -p target-role -v Stopped")
+	o.sh(t, "node3", "%s", stop)
 	// Once this resource runs, the DC has planned again without waiting for the starts.
 	o.sh(t, "node1", "mainstay crm configure primitive later ocf:heartbeat:Dummy")
 	o.cluster(t, time.Minute, "the next transition", started("later", 1))
 	o.add(t, "node3")
 	signalAgents("CONT")
-	o.sh(t, "node1", "mainstay resource stop db-clone --wait && mainstay resource start db-clone")
+	o.sh(t, "node3", "%s", resume)
 	elected.whole(t, o.rig)
 	o.are(t, 1, 2, 3, 4, 5)
 }
