@@ -1,6 +1,7 @@
 package control
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -19,7 +20,7 @@ type awaitedOperation struct {
 	action     *graph.Action
 	dependents []string // primitives that must not be started or promoted yet
 	excluded   exclusion
-	joins      bool          // it starts a clone instance
+	join       *join         // nil unless it starts a clone instance
 	deadline   time.Duration // when a result is no longer expected
 }
 
@@ -36,7 +37,10 @@ func (c *Control) findAwaited() []awaitedOperation {
 	for _, a := range c.transit.InFlight() {
 		op := awaitedOperation{action: a, excluded: exclusions.find(a)}
 		if (a.Task == "start" || a.Task == "promote") && a.Attr("CRM_meta_clone") != "" {
-			op.dependents, op.joins = c.listDependents(a, owed), a.Task == "start"
+			op.dependents = c.listDependents(a, owed)
+			if a.Task == "start" {
+				op.join = cmp.Or(c.findJoin(a), &join{start: a})
+			}
 		} else if op.excluded.isEmpty() {
 			continue
 		}
@@ -51,8 +55,7 @@ func (c *Control) findAwaited() []awaitedOperation {
 func (c *Control) inheritCloneStarts() {
 	var config *resolve.Config
 	for _, start := range listPendingStarts(c.root) {
-		isKnown := func(op awaitedOperation) bool { return operationOf(op.action) == operationOf(start) }
-		if slices.ContainsFunc(c.awaited, isKnown) {
+		if c.findJoin(start) != nil {
 			continue
 		}
 		if config == nil {
@@ -60,9 +63,20 @@ func (c *Control) inheritCloneStarts() {
 		}
 		if r := config.Resource(primitiveID(start.Rsc.ID)); isCloned(r) {
 			deadline := c.now.Mono + r.Operation("start", 0).Timeout + c.duration(option.ClusterDelay)
-			c.awaited = append(c.awaited, awaitedOperation{action: start, joins: true, deadline: deadline})
+			op := awaitedOperation{action: start, join: &join{start: start}, deadline: deadline}
+			c.awaited = append(c.awaited, op)
 		}
 	}
+}
+
+// findJoin returns the join of a start that is awaited already, as when a plan has repeated its order.
+func (c *Control) findJoin(start *graph.Action) *join {
+	for _, op := range c.awaited {
+		if op.join != nil && operationOf(op.action) == operationOf(start) {
+			return op.join
+		}
+	}
+	return nil
 }
 
 // listPendingStarts returns the starts that have begun according to the operation history.
@@ -135,7 +149,7 @@ func (d deferral) covers(a *graph.Action) bool {
 // findDeferral returns what has to wait in a plan for those operations that are still in progress.
 func (c *Control) findDeferral(awaited []awaitedOperation, plan *sched.Result) deferral {
 	d := deferral{activations: map[string]bool{}, running: map[operation]bool{}}
-	var cloneStarts []*graph.Action
+	var joins []*join
 	for _, op := range awaited {
 		if !c.stillAwaited(op) {
 			continue
@@ -146,13 +160,13 @@ func (c *Control) findDeferral(awaited []awaitedOperation, plan *sched.Result) d
 		if !op.excluded.isEmpty() {
 			d.exclusions, d.running[operationOf(op.action)] = append(d.exclusions, op.excluded), true
 		}
-		if op.joins {
-			cloneStarts = append(cloneStarts, op.action)
+		if op.join != nil {
+			joins = append(joins, op.join)
 		}
 	}
-	if len(cloneStarts) > 0 {
-		stops := peerStops{root: c.root, now: c.now.Wall, cluster: plan.Status}
-		d.stops = stops.findHeld(cloneStarts, d.removeFrom(plan.Graph))
+	if len(joins) > 0 {
+		stops := peerStops{root: c.root, now: c.now, cluster: plan.Status}
+		d.stops = stops.findHeld(joins, d.removeFrom(plan.Graph))
 	}
 	return d
 }
@@ -161,12 +175,20 @@ func (c *Control) findDeferral(awaited []awaitedOperation, plan *sched.Result) d
 // resource has to. The result of the awaited operation causes the next plan.
 func (c *Control) deferDependents(res *sched.Result) (*sched.Result, bool) {
 	c.awaited = slices.DeleteFunc(c.awaited, func(op awaitedOperation) bool { return !c.stillAwaited(op) })
+	for _, op := range c.awaited {
+		if op.join != nil {
+			op.join.limitDelay(res.Status, c.now.Mono)
+		}
+	}
 	deferred := c.findDeferral(c.awaited, res)
 	if deferred.isEmpty() {
 		return res, false
 	}
 	for _, op := range c.awaited {
 		c.recheckIn(op.deadline - c.now.Mono)
+		if op.join != nil && op.join.yieldsAt > c.now.Mono {
+			c.recheckIn(op.join.yieldsAt - c.now.Mono)
+		}
 	}
 	reduced := *res
 	reduced.Graph = deferred.removeFrom(res.Graph)
@@ -184,14 +206,17 @@ func (d deferral) removeFrom(g *graph.Graph) *graph.Graph {
 }
 
 // findDelayed returns the IDs of the deferred actions, and of those that wait for them.
-func (d deferral) findDelayed(g *graph.Graph) map[int]bool {
+func (d deferral) findDelayed(g *graph.Graph) map[int]bool { return findFollowers(g, d.covers) }
+
+// findFollowers returns the IDs of the matching actions, and of those that wait for them.
+func findFollowers(g *graph.Graph, matches func(*graph.Action) bool) map[int]bool {
 	next, removed := map[int][]int{}, map[int]bool{}
 	var queue []int
 	for _, a := range g.Actions {
 		for _, input := range a.Inputs {
 			next[input] = append(next[input], a.ID)
 		}
-		if d.covers(a) {
+		if matches(a) {
 			queue = append(queue, a.ID)
 		}
 	}

@@ -10,37 +10,86 @@ import (
 	"mainstay/status"
 )
 
+// maxShutdownDelay is how long a start may keep a node from leaving. That leaves most of the 20 minutes
+// after which a draining node gives up and is fenced.
+const maxShutdownDelay = 5 * time.Minute
+
+// join is the start of a clone instance, which may need its running peers.
+type join struct {
+	start    *graph.Action
+	yieldsAt time.Duration // when it no longer delays stops; 0 unless a node is leaving
+}
+
+// limitDelay starts or cancels the time for which the join may delay a shutdown.
+func (j *join) limitDelay(cluster *status.Cluster, now time.Duration) {
+	switch {
+	case !slices.ContainsFunc(cluster.Nodes, func(n status.Node) bool { return n.Online && n.Shutdown }):
+		j.yieldsAt = 0
+	case j.yieldsAt == 0:
+		j.yieldsAt = now + maxShutdownDelay
+	}
+}
+
 // peerStops decides which stops wait because another instance of their clone is starting. That one may be
 // joining them, and would otherwise go on with older data. Pacemaker waits in every case; here a stop
 // waits only if nothing urgent depends on it.
 type peerStops struct {
 	root    *cib.Elem
-	now     time.Time
+	now     Time
 	cluster *status.Cluster
 }
 
-// findHeld returns the primitives whose instances must not stop yet.
-func (p peerStops) findHeld(starts []*graph.Action, plan *graph.Graph) map[string]bool {
+// findHeld returns the primitives whose instances must not stop yet. They wait together, because
+// notifications announce all stops of a clone at once.
+func (p peerStops) findHeld(joins []*join, plan *graph.Graph) map[string]bool {
 	held := map[string]bool{}
 	if !p.cluster.Quorate { // another partition may be about to take the resources over
 		return held
 	}
-	for _, start := range starts {
-		id := primitiveID(start.Rsc.ID)
-		stopsPeer := func(a *graph.Action) bool {
-			return a.Task == "stop" && changesState(a) && a.Node != start.Node && primitiveID(a.Rsc.ID) == id &&
-				!p.startedWhileLeaving(a)
+	isRecovery := p.findRecoveries()
+	for _, j := range joins {
+		id := primitiveID(j.start.Rsc.ID)
+		stopsHealthyPeer := func(a *graph.Action) bool {
+			return isStop(a) && primitiveID(a.Rsc.ID) == id && a.Node != j.start.Node &&
+				!isRecovery(a) && !p.startedWhileLeaving(a)
 		}
-		if held[id] || !slices.ContainsFunc(plan.Actions, stopsPeer) {
-			continue
-		}
-		delayed := deferral{stops: map[string]bool{id: true}}.findDelayed(plan)
-		isUrgent := p.findUrgency()
-		if !slices.ContainsFunc(plan.Actions, func(a *graph.Action) bool { return delayed[a.ID] && isUrgent(a) }) {
+		hasYielded := j.yieldsAt != 0 && p.now.Mono >= j.yieldsAt
+		if !held[id] && !hasYielded && slices.ContainsFunc(plan.Actions, stopsHealthyPeer) &&
+			!p.delaysUrgentAction(j, plan, isRecovery) {
 			held[id] = true
 		}
 	}
 	return held
+}
+
+// delaysUrgentAction reports whether holding the stops of a join's peers would delay a failover, a recovery,
+// or the release of what another site may take over.
+func (p peerStops) delaysUrgentAction(j *join, plan *graph.Graph, isRecovery func(*graph.Action) bool) bool {
+	id, lacksTicket := primitiveID(j.start.Rsc.ID), p.findLostTickets()
+	delayed := deferral{stops: map[string]bool{id: true}}.findDelayed(plan)
+	followsJoin := findFollowers(plan, func(a *graph.Action) bool {
+		return changesState(a) && operationOf(a) == operationOf(j.start)
+	})
+	return slices.ContainsFunc(plan.Actions, func(a *graph.Action) bool {
+		switch {
+		case !delayed[a.ID] || followsJoin[a.ID]:
+			return false
+		case isStop(a):
+			return lacksTicket(primitiveID(a.Rsc.ID)) || isRecovery(a) && primitiveID(a.Rsc.ID) != id
+		case a.Kind == graph.Resource:
+			// One more clone instance is not worth the last peer of those that start.
+			return a.Task != "monitor" && a.Task != "notify" && !startsCloneInstance(a)
+		}
+		return a.Kind != graph.Pseudo && a.Task != "do_shutdown"
+	})
+}
+
+func isStop(a *graph.Action) bool {
+	return a.Kind == graph.Resource && a.Rsc != nil && a.Task == "stop"
+}
+
+func startsCloneInstance(a *graph.Action) bool {
+	return a.Task == "start" && a.Attr("CRM_meta_clone") != ""
 }
 
 // startedWhileLeaving reports whether a stop concerns an instance that was still starting when its node was
@@ -52,9 +101,8 @@ func (p peerStops) startedWhileLeaving(stop *graph.Action) bool {
 		(pending(last) || atoi(last.Get("last-rc-change")) >= requested)
 }
 
-// findUrgency returns a test for actions that bring a service back, recover from a failure, or give up
-// what another site may take over.
-func (p peerStops) findUrgency() func(*graph.Action) bool {
+// findRecoveries returns a test for stops that a failure has caused.
+func (p peerStops) findRecoveries() func(stop *graph.Action) bool {
 	type instance struct{ primitive, node string }
 	failed, evacuated := map[instance]bool{}, map[string]bool{}
 	p.cluster.Each(func(r *status.Resource) {
@@ -67,22 +115,14 @@ func (p peerStops) findUrgency() func(*graph.Action) bool {
 	for _, n := range p.cluster.Nodes {
 		evacuated[n.Name] = n.StandbyOnFail
 	}
-	lacksTicket := p.findLostTickets()
-	return func(a *graph.Action) bool {
-		switch {
-		case a.Kind == graph.Pseudo || a.Task == "notify" || a.Task == "do_shutdown":
-			return false
-		case a.Kind == graph.Resource && a.Rsc != nil && a.Task == "stop":
-			id := primitiveID(a.Rsc.ID)
-			return evacuated[a.Node] || failed[instance{id, a.Node}] || lacksTicket(id)
-		}
-		return true
+	return func(stop *graph.Action) bool {
+		return evacuated[stop.Node] || failed[instance{primitiveID(stop.Rsc.ID), stop.Node}]
 	}
 }
 
 // findLostTickets returns a test for primitives that need a ticket which this site does not hold.
 func (p peerStops) findLostTickets() func(id string) bool {
-	config, lacking := resolve.New(p.root, p.now), map[string]bool{}
+	config, lacking := resolve.New(p.root, p.now.Wall), map[string]bool{}
 	for _, d := range config.TicketDependencies() {
 		isHeld := func(t status.Ticket) bool { return t.ID == d.Ticket && t.Granted && !t.Standby }
 		if !slices.ContainsFunc(p.cluster.Tickets, isHeld) {
