@@ -60,7 +60,7 @@ func TestQueriesPrintJSON(t *testing.T) {
 	for line, want := range map[string]string{
 		"version": `"version"`, "status": `"nodes"`, "explain web": `"answer"`, "simulate --down n1": `"transition"`,
 		"resource list": `"id": "web"`, "resource locate web": `"n1"`, "resource show": `"members"`,
-		"resource agents": "fence_sbd", "resource agents ocf:pacemaker:remote": `"server"`,
+		"resource agents": "ocf:heartbeat:Dummy", "resource agents ocf:pacemaker:remote": `"server"`,
 		"node list": `"name": "n2"`, "node attribute n2": `"master-db": "10"`, "node attribute n2 master-db": `"10"`,
 		"history": `"number": 6`, "history 6": `"number": 6`, "history --at 6": `"nodes"`, "history diff 6": `"moved"`,
 		"history failures": "[]",
