@@ -5,9 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"mainstay/cib"
 	"mainstay/cib/option"
-	"mainstay/cib/resolve"
 	"mainstay/graph"
 	"mainstay/sched"
 	"mainstay/transit"
@@ -20,6 +18,7 @@ type awaitedOperation struct {
 	action     *graph.Action
 	dependents []string // primitives that must not be started or promoted yet
 	excluded   exclusion
+	isInstance bool          // it starts or promotes a clone instance
 	join       *join         // nil unless it starts a clone instance
 	deadline   time.Duration // when a result is no longer expected
 }
@@ -37,7 +36,7 @@ func (c *Control) findAwaited() []awaitedOperation {
 	for _, a := range c.transit.InFlight() {
 		op := awaitedOperation{action: a, excluded: exclusions.find(a)}
 		if (a.Task == "start" || a.Task == "promote") && a.Attr("CRM_meta_clone") != "" {
-			op.dependents = c.listDependents(a, owed)
+			op.dependents, op.isInstance = c.listDependents(a, owed), true
 			if a.Task == "start" {
 				op.join = cmp.Or(c.findJoin(a), &join{start: a})
 			}
@@ -51,55 +50,18 @@ func (c *Control) findAwaited() []awaitedOperation {
 	return awaited
 }
 
-// inheritCloneStarts awaits the starts of clone instances that an earlier DC has ordered.
-func (c *Control) inheritCloneStarts() {
-	var config *resolve.Config
-	for _, start := range listPendingStarts(c.root) {
-		if c.findJoin(start) != nil {
-			continue
-		}
-		if config == nil {
-			config = resolve.New(c.root, c.now.Wall)
-		}
-		if r := config.Resource(primitiveID(start.Rsc.ID)); isCloned(r) {
-			deadline := c.now.Mono + r.Operation("start", 0).Timeout + c.duration(option.ClusterDelay)
-			op := awaitedOperation{action: start, join: &join{start: start}, deadline: deadline}
-			c.awaited = append(c.awaited, op)
-		}
-	}
+func (op awaitedOperation) concerns(a *graph.Action) bool {
+	return operationOf(op.action) == operationOf(a)
 }
 
 // findJoin returns the join of a start that is awaited already, as when a plan has repeated its order.
 func (c *Control) findJoin(start *graph.Action) *join {
 	for _, op := range c.awaited {
-		if op.join != nil && operationOf(op.action) == operationOf(start) {
+		if op.join != nil && op.concerns(start) {
 			return op.join
 		}
 	}
 	return nil
-}
-
-// listPendingStarts returns the starts that have begun according to the operation history.
-func listPendingStarts(root *cib.Elem) (starts []*graph.Action) {
-	for state := range root.Child("status").Named("node_state") {
-		for history := range state.Path("lrm", "lrm_resources").Named("lrm_resource") {
-			last := history.ChildID("lrm_rsc_op", history.ID()+"_last_0")
-			if last.Get("operation") == "start" && pending(last) {
-				starts = append(starts, &graph.Action{
-					Kind: graph.Resource, Task: "start", Node: state.Get("uname"), Rsc: &graph.Rsc{ID: history.ID()}})
-			}
-		}
-	}
-	return starts
-}
-
-func isCloned(r *resolve.Resource) bool {
-	for r != nil && r.Parent != nil {
-		if r = r.Parent; r.Elem().Name() != "group" {
-			return true
-		}
-	}
-	return false
 }
 
 // listDependents returns the primitives whose activation waits for that of a clone instance.
@@ -150,6 +112,7 @@ func (d deferral) covers(a *graph.Action) bool {
 func (c *Control) findDeferral(awaited []awaitedOperation, plan *sched.Result) deferral {
 	d := deferral{activations: map[string]bool{}, running: map[operation]bool{}}
 	var joins []*join
+	var instances []*graph.Action
 	for _, op := range awaited {
 		if !c.stillAwaited(op) {
 			continue
@@ -160,13 +123,21 @@ func (c *Control) findDeferral(awaited []awaitedOperation, plan *sched.Result) d
 		if !op.excluded.isEmpty() {
 			d.exclusions, d.running[operationOf(op.action)] = append(d.exclusions, op.excluded), true
 		}
+		if op.isInstance {
+			instances = append(instances, op.action)
+		}
 		if op.join != nil {
 			joins = append(joins, op.join)
 		}
 	}
+	if len(instances) > 0 {
+		for _, id := range listPrematureActivations(c.root, c.now, instances, plan) {
+			d.activations[id] = true
+		}
+	}
 	if len(joins) > 0 {
 		stops := peerStops{root: c.root, now: c.now, cluster: plan.Status}
-		d.stops = stops.findHeld(joins, d.removeFrom(plan.Graph))
+		d.stops = stops.findHeld(joins, d.listPostponed(plan.Graph), d.removeFrom(plan.Graph))
 	}
 	return d
 }
@@ -190,6 +161,9 @@ func (c *Control) deferDependents(res *sched.Result) (*sched.Result, bool) {
 			c.recheckIn(op.join.yieldsAt - c.now.Mono)
 		}
 	}
+	if len(deferred.stops) > 0 {
+		c.emit(Note{"info", describeHeldStops(deferred.stops, c.awaited)})
+	}
 	reduced := *res
 	reduced.Graph = deferred.removeFrom(res.Graph)
 	if len(c.ledger.owed) > 0 { // the next DC would not send them
@@ -203,6 +177,17 @@ func (d deferral) removeFrom(g *graph.Graph) *graph.Graph {
 	reduced, delayed := *g, d.findDelayed(g)
 	reduced.Actions = slices.DeleteFunc(slices.Clone(g.Actions), func(a *graph.Action) bool { return delayed[a.ID] })
 	return &reduced
+}
+
+// listPostponed returns the primitives with a start that is deferred, or waits for a deferred action.
+func (d deferral) listPostponed(g *graph.Graph) (ids []string) {
+	delayed := d.findDelayed(g)
+	for _, a := range g.Actions {
+		if delayed[a.ID] && a.Task == "start" && changesState(a) && !slices.Contains(ids, primitiveID(a.Rsc.ID)) {
+			ids = append(ids, primitiveID(a.Rsc.ID))
+		}
+	}
+	return ids
 }
 
 // findDelayed returns the IDs of the deferred actions, and of those that wait for them.

@@ -365,7 +365,7 @@ func (c *Control) synced(in Synced) {
 		clear(c.recovering)
 		return
 	}
-	c.inheritCloneStarts()
+	c.inheritActivations()
 	c.overtakenUnseen()
 	c.doubtRemotes(in.Overruled)
 	c.noteOverruledConnections(in.Overruled)

@@ -8,7 +8,6 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
-	"mainstay/graph"
 	"mainstay/replica"
 )
 
@@ -43,12 +42,11 @@ func newTriple(t *testing.T) *stage {
 func isJoiner(o Order) bool { return o.Node == "n2" && o.Action.Rsc != nil && o.Action.Rsc.ID == "app" }
 
 // beginJoin runs the clone c on the other nodes, and then lets its member app begin to start on n2.
-func (s *stage) beginJoin(clone string) {
+func (s *stage) beginJoin(clone string) (start Order) {
 	s.edit(cib.OpCreate, "constraints", `<rsc_location id="ban" rsc="c" score="-INFINITY" node="n2"/>`)
 	s.edit(cib.OpCreate, "resources", clone)
 	s.obey(nil)
 	s.edit(cib.OpDelete, "constraints", `<rsc_location id="ban"/>`)
-	var start Order
 	s.obey(func(o Order) bool {
 		if isJoiner(o) {
 			start = o
@@ -57,6 +55,7 @@ func (s *stage) beginJoin(clone string) {
 	})
 	s.answer(start, agent.Pending, agent.Unknown)
 	s.wait(2 * time.Second)
+	return start
 }
 
 func (s *stage) setOn(node, name, value string) {
@@ -112,10 +111,7 @@ func TestStopWaitsInEveryKindOfClone(t *testing.T) {
 
 func TestThirdInstanceDoesNotReleaseStop(t *testing.T) {
 	for name, event := range map[string]func(*stage){
-		"fails": func(s *stage) {
-			s.report("n3", &graph.Rsc{ID: "app", Class: "ocf", Provider: "sim", Type: "Dummy"}, "app_last_failure_0",
-				"app_asyncmon_0", "asyncmon", "0", Key{UUID: "other"}.String(), agent.Done, agent.GenericError)
-		},
+		"fails":  func(s *stage) { s.fail("n3", "app") },
 		"starts": func(s *stage) { s.setOn("n3", "standby", "off") },
 	} {
 		s := newTriple(t)

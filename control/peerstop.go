@@ -1,7 +1,9 @@
 package control
 
 import (
+	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"mainstay/cib"
@@ -39,49 +41,73 @@ type peerStops struct {
 	cluster *status.Cluster
 }
 
-// findHeld returns the primitives whose instances must not stop yet. They wait together, because
-// notifications announce all stops of a clone at once.
-func (p peerStops) findHeld(joins []*join, plan *graph.Graph) map[string]bool {
+// findHeld returns the primitives that must not stop yet: those of the joins, and the postponed ones, which
+// would only be down for longer. The instances of a clone wait together, because notifications announce
+// all their stops at once.
+func (p peerStops) findHeld(joins []*join, postponed []string, plan *graph.Graph) map[string]bool {
 	held := map[string]bool{}
 	if !p.cluster.Quorate { // another partition may be about to take the resources over
 		return held
 	}
 	isRecovery := p.findRecoveries()
+	healthy := slices.DeleteFunc(slices.Clone(plan.Actions), func(a *graph.Action) bool {
+		return !isStop(a) || isRecovery(a) || p.startedWhileLeaving(a)
+	})
+	if len(healthy) == 0 {
+		return held
+	}
+	isUrgent := p.findUrgency(isRecovery)
 	for _, j := range joins {
-		id := primitiveID(j.start.Rsc.ID)
-		stopsHealthyPeer := func(a *graph.Action) bool {
-			return isStop(a) && primitiveID(a.Rsc.ID) == id && a.Node != j.start.Node &&
-				!isRecovery(a) && !p.startedWhileLeaving(a)
+		if j.yieldsAt != 0 && p.now.Mono >= j.yieldsAt {
+			continue
 		}
-		hasYielded := j.yieldsAt != 0 && p.now.Mono >= j.yieldsAt
-		if !held[id] && !hasYielded && slices.ContainsFunc(plan.Actions, stopsHealthyPeer) &&
-			!p.delaysUrgentAction(j, plan, isRecovery) {
-			held[id] = true
+		followsJoin := findFollowers(plan, func(a *graph.Action) bool {
+			return changesState(a) && operationOf(a) == operationOf(j.start)
+		})
+		clone := primitiveID(j.start.Rsc.ID)
+		for _, id := range append([]string{clone}, postponed...) {
+			stopsIt := func(a *graph.Action) bool {
+				return primitiveID(a.Rsc.ID) == id && (id != clone || a.Node != j.start.Node)
+			}
+			if held[id] || !slices.ContainsFunc(healthy, stopsIt) {
+				continue
+			}
+			delayed := deferral{stops: map[string]bool{id: true}}.findDelayed(plan)
+			delaysUrgent := func(a *graph.Action) bool { return delayed[a.ID] && !followsJoin[a.ID] && isUrgent(a, id) }
+			if !slices.ContainsFunc(plan.Actions, delaysUrgent) {
+				held[id] = true
+			}
 		}
 	}
 	return held
 }
 
-// delaysUrgentAction reports whether holding the stops of a join's peers would delay a failover, a recovery,
-// or the release of what another site may take over.
-func (p peerStops) delaysUrgentAction(j *join, plan *graph.Graph, isRecovery func(*graph.Action) bool) bool {
-	id, lacksTicket := primitiveID(j.start.Rsc.ID), p.findLostTickets()
-	delayed := deferral{stops: map[string]bool{id: true}}.findDelayed(plan)
-	followsJoin := findFollowers(plan, func(a *graph.Action) bool {
-		return changesState(a) && operationOf(a) == operationOf(j.start)
-	})
-	return slices.ContainsFunc(plan.Actions, func(a *graph.Action) bool {
+// findUrgency returns a test for the actions that must not wait for a held primitive: those of a failover,
+// of another resource's recovery, and those that release what another site may take over.
+func (p peerStops) findUrgency(isRecovery func(*graph.Action) bool) func(a *graph.Action, held string) bool {
+	lacksTicket := p.findLostTickets()
+	return func(a *graph.Action, held string) bool {
 		switch {
-		case !delayed[a.ID] || followsJoin[a.ID]:
-			return false
-		case isStop(a):
-			return lacksTicket(primitiveID(a.Rsc.ID)) || isRecovery(a) && primitiveID(a.Rsc.ID) != id
-		case a.Kind == graph.Resource:
-			// One more clone instance is not worth the last peer of those that start.
-			return a.Task != "monitor" && a.Task != "notify" && !startsCloneInstance(a)
+		case a.Kind != graph.Resource || a.Rsc == nil:
+			return a.Kind != graph.Pseudo && a.Task != "do_shutdown"
+		case a.Task == "stop" || a.Task == "demote":
+			id := primitiveID(a.Rsc.ID)
+			return lacksTicket(id) || isRecovery(a) && id != held
 		}
-		return a.Kind != graph.Pseudo && a.Task != "do_shutdown"
-	})
+		// One more clone instance is not worth the last peer of those that start.
+		return a.Task != "monitor" && a.Task != "notify" && !startsCloneInstance(a)
+	}
+}
+
+func describeHeldStops(held map[string]bool, awaited []awaitedOperation) string {
+	starts := map[string]bool{}
+	for _, op := range awaited {
+		if op.join != nil {
+			starts[op.action.Rsc.ID+" on "+op.action.Node] = true
+		}
+	}
+	list := func(set map[string]bool) string { return strings.Join(slices.Sorted(maps.Keys(set)), ", ") }
+	return "stopping " + list(held) + " waits for the start of " + list(starts)
 }
 
 func isStop(a *graph.Action) bool {
@@ -101,7 +127,7 @@ func (p peerStops) startedWhileLeaving(stop *graph.Action) bool {
 		(pending(last) || atoi(last.Get("last-rc-change")) >= requested)
 }
 
-// findRecoveries returns a test for stops that a failure has caused.
+// findRecoveries returns a test for stops and demotions that a failure has caused.
 func (p peerStops) findRecoveries() func(stop *graph.Action) bool {
 	type instance struct{ primitive, node string }
 	failed, evacuated := map[instance]bool{}, map[string]bool{}

@@ -143,6 +143,16 @@ func TestNewDCGivesUpOnStartWithoutResult(t *testing.T) {
 	s.expectBeside(start, "app_stop_0 n1")
 }
 
+func TestWaitingStopIsLogged(t *testing.T) {
+	s, _ := startingBesidePeer(t, "false")
+	s.setAttribute("standby", "on")
+	s.wait(overtime)
+	want := Note{"info", "stopping app waits for the start of app on n2"}
+	if !slices.ContainsFunc(s.out, func(e Effect) bool { note, ok := e.(Note); return ok && note == want }) {
+		t.Errorf("no such note in %v", s.out)
+	}
+}
+
 func TestWaitingStopDelaysNoOtherResource(t *testing.T) {
 	s, start := startingBesidePeer(t, "false")
 	s.setAttribute("standby", "on")
