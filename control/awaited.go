@@ -2,6 +2,7 @@ package control
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -104,7 +105,7 @@ func (d deferral) isEmpty() bool { return len(d.activations)+len(d.stops)+len(d.
 
 func (d deferral) covers(a *graph.Action) bool {
 	return activates(a) && d.activations[primitiveID(a.Rsc.ID)] ||
-		performs(a, "stop") && d.stops[primitiveID(a.Rsc.ID)] ||
+		vacates(a) && d.stops[primitiveID(a.Rsc.ID)] ||
 		slices.ContainsFunc(d.exclusions, func(x exclusion) bool { return x.covers(a) }) && !d.running[operationOf(a)]
 }
 
@@ -130,14 +131,13 @@ func (c *Control) findDeferral(awaited []awaitedOperation, plan *sched.Result) d
 			joins = append(joins, op.join)
 		}
 	}
-	if len(instances) > 0 {
-		for _, id := range listPrematureActivations(c.root, c.now, instances, plan) {
-			d.activations[id] = true
-		}
-	}
+	premature := findPrematureActivations(c.root, c.now, instances, plan)
+	maps.Copy(d.activations, premature)
 	if len(joins) > 0 {
 		stops := peerStops{root: c.root, now: c.now, cluster: plan.Status}
-		d.stops = stops.findHeld(joins, d.listPostponed(plan.Graph), d.removeFrom(plan.Graph))
+		postponed := d.findPostponed(plan.Graph)
+		maps.Copy(postponed, premature) // a live migration has no start of its own
+		d.stops = stops.findHeld(joins, postponed, d.removeFrom(plan.Graph))
 	}
 	return d
 }
@@ -179,15 +179,15 @@ func (d deferral) removeFrom(g *graph.Graph) *graph.Graph {
 	return &reduced
 }
 
-// listPostponed returns the primitives with a start that is deferred, or waits for a deferred action.
-func (d deferral) listPostponed(g *graph.Graph) (ids []string) {
-	delayed := d.findDelayed(g)
+// findPostponed returns the primitives with a start that is deferred, or waits for a deferred action.
+func (d deferral) findPostponed(g *graph.Graph) map[string]bool {
+	delayed, postponed := d.findDelayed(g), map[string]bool{}
 	for _, a := range g.Actions {
-		if delayed[a.ID] && a.Task == "start" && changesState(a) && !slices.Contains(ids, primitiveID(a.Rsc.ID)) {
-			ids = append(ids, primitiveID(a.Rsc.ID))
+		if delayed[a.ID] && a.Task == "start" && changesState(a) {
+			postponed[primitiveID(a.Rsc.ID)] = true
 		}
 	}
-	return ids
+	return postponed
 }
 
 // findDelayed returns the IDs of the deferred actions, and of those that wait for them.

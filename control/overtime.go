@@ -49,10 +49,13 @@ func (c *Control) overtakeFor(plan *sched.Result) {
 		return
 	}
 	g, busy := plan.Graph, c.transit.InFlight()
-	if deferred := c.findDeferral(c.findAwaited(), plan); !deferred.isEmpty() {
+	deferred := c.findDeferral(c.findAwaited(), plan)
+	if !deferred.isEmpty() {
 		g = deferred.removeFrom(g)
 	}
-	if slices.ContainsFunc(firstActions(transit.Start{Graph: g}), func(a *graph.Action) bool { return !concerned(busy, a) }) {
+	isReady := func(a *graph.Action) bool { return !concerned(busy, a) }
+	// Only the next plan reports held stops, and limits how long they delay a shutdown.
+	if len(deferred.stops) > 0 || slices.ContainsFunc(firstActions(transit.Start{Graph: g}), isReady) {
 		c.queued = queued
 		c.rounds.unfinished()
 		c.giveUp("other actions are waiting")

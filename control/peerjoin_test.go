@@ -141,6 +141,9 @@ func TestPromotionReleasesStop(t *testing.T) {
 func TestShutdownWaitsForLimitedTime(t *testing.T) {
 	for _, newMembership := range []bool{false, true} {
 		s := newStage(t, "", "")
+		for _, id := range []string{"db", "switch"} { // the shutdown has nothing else to do
+			s.edit(cib.OpCreate, "constraints", `<rsc_location id="x`+id+`" rsc="`+id+`" node="n2" score="100"/>`)
+		}
 		s.sync(false, 1, 2)
 		s.beginJoin(cloneWith("c", "notify", "false", slowApp))
 		s.wait(10 * time.Minute)

@@ -44,60 +44,91 @@ type peerStops struct {
 // findHeld returns the primitives that must not stop yet: those of the joins, and the postponed ones, which
 // would only be down for longer. The instances of a clone wait together, because notifications announce
 // all their stops at once.
-func (p peerStops) findHeld(joins []*join, postponed []string, plan *graph.Graph) map[string]bool {
-	held := map[string]bool{}
-	if !p.cluster.Quorate { // another partition may be about to take the resources over
-		return held
+func (p peerStops) findHeld(joins []*join, postponed map[string]bool, plan *graph.Graph) map[string]bool {
+	hasYielded := func(j *join) bool { return j.yieldsAt != 0 && p.now.Mono >= j.yieldsAt }
+	joins = slices.DeleteFunc(slices.Clone(joins), hasYielded)
+	if len(joins) == 0 || !p.cluster.Quorate { // another partition may be about to take the resources over
+		return nil
 	}
 	isRecovery := p.findRecoveries()
-	healthy := slices.DeleteFunc(slices.Clone(plan.Actions), func(a *graph.Action) bool {
-		return !isStop(a) || isRecovery(a) || p.startedWhileLeaving(a)
-	})
-	if len(healthy) == 0 {
-		return held
-	}
-	isUrgent := p.findUrgency(isRecovery)
-	for _, j := range joins {
-		if j.yieldsAt != 0 && p.now.Mono >= j.yieldsAt {
+	clones, held := map[string]bool{}, map[string]bool{}
+	for _, a := range plan.Actions {
+		if !isStop(a) || isRecovery(a) || p.startedWhileLeaving(a) {
 			continue
 		}
-		followsJoin := findFollowers(plan, func(a *graph.Action) bool {
-			return changesState(a) && operationOf(a) == operationOf(j.start)
-		})
-		clone := primitiveID(j.start.Rsc.ID)
-		for _, id := range append([]string{clone}, postponed...) {
-			stopsIt := func(a *graph.Action) bool {
-				return primitiveID(a.Rsc.ID) == id && (id != clone || a.Node != j.start.Node)
-			}
-			if held[id] || !slices.ContainsFunc(healthy, stopsIt) {
-				continue
-			}
-			delayed := deferral{stops: map[string]bool{id: true}}.findDelayed(plan)
-			delaysUrgent := func(a *graph.Action) bool { return delayed[a.ID] && !followsJoin[a.ID] && isUrgent(a, id) }
-			if !slices.ContainsFunc(plan.Actions, delaysUrgent) {
-				held[id] = true
-			}
+		id := primitiveID(a.Rsc.ID)
+		needsIt := func(j *join) bool { return primitiveID(j.start.Rsc.ID) == id && j.start.Node != a.Node }
+		if slices.ContainsFunc(joins, needsIt) {
+			clones[id] = true
+		} else if postponed[id] {
+			held[id] = true
+		}
+	}
+	if len(clones)+len(held) == 0 {
+		return nil
+	}
+	isUrgent := p.findUrgency(joins, plan, isRecovery)
+	needed := findNeededStops(plan, func(a *graph.Action) bool { return isUrgent(a, "") })
+	maps.DeleteFunc(held, func(id string, _ bool) bool { return needed[id] })
+	for id := range clones {
+		if !needed[id] || !findNeededStops(plan, func(a *graph.Action) bool { return isUrgent(a, id) })[id] {
+			held[id] = true
 		}
 	}
 	return held
 }
 
-// findUrgency returns a test for the actions that must not wait for a held primitive: those of a failover,
-// of another resource's recovery, and those that release what another site may take over.
-func (p peerStops) findUrgency(isRecovery func(*graph.Action) bool) func(a *graph.Action, held string) bool {
+// findUrgency returns a test for the actions of a failover or a recovery, and for those that release what
+// another site may take over. The recovery of one clone can be left out, so that its healthy instances stay.
+func (p peerStops) findUrgency(joins []*join, plan *graph.Graph,
+	isRecovery func(*graph.Action) bool) func(a *graph.Action, except string) bool {
 	lacksTicket := p.findLostTickets()
-	return func(a *graph.Action, held string) bool {
-		switch {
-		case a.Kind != graph.Resource || a.Rsc == nil:
-			return a.Kind != graph.Pseudo && a.Task != "do_shutdown"
-		case a.Task == "stop" || a.Task == "demote":
-			id := primitiveID(a.Rsc.ID)
-			return lacksTicket(id) || isRecovery(a) && id != held
+	waitsAnyway := findFollowers(plan, func(a *graph.Action) bool {
+		isRepeated := func(j *join) bool { return operationOf(a) == operationOf(j.start) }
+		return changesState(a) && slices.ContainsFunc(joins, isRepeated)
+	})
+	return func(a *graph.Action, except string) bool {
+		if waitsAnyway[a.ID] {
+			return false
 		}
-		// One more clone instance is not worth the last peer of those that start.
-		return a.Task != "monitor" && a.Task != "notify" && !startsCloneInstance(a)
+		if a.Kind != graph.Resource || a.Rsc == nil {
+			return a.Kind != graph.Pseudo && a.Task != "do_shutdown"
+		}
+		switch id := primitiveID(a.Rsc.ID); a.Task {
+		case "stop", "demote":
+			return lacksTicket(id) || isRecovery(a) && id != except
+		case "start": // one more clone instance is not worth the last peer of those that start
+			return a.Attr("CRM_meta_clone") == ""
+		case "monitor", "notify", "migrate_to", "migrate_from":
+			return false
+		}
+		return true
 	}
 }
+
+// findNeededStops returns the primitives that have to vacate a node before an urgent action can complete.
+func findNeededStops(plan *graph.Graph, isUrgent func(*graph.Action) bool) map[string]bool {
+	unvisited := make(map[int]*graph.Action, len(plan.Actions))
+	var queue []int
+	for _, a := range plan.Actions {
+		if unvisited[a.ID] = a; isUrgent(a) {
+			queue = append(queue, a.ID)
+		}
+	}
+	needed := map[string]bool{}
+	for ; len(queue) > 0; queue = queue[1:] {
+		if a := unvisited[queue[0]]; a != nil {
+			delete(unvisited, a.ID)
+			if queue = append(queue, a.Inputs...); vacates(a) {
+				needed[primitiveID(a.Rsc.ID)] = true
+			}
+		}
+	}
+	return needed
+}
+
+// vacates reports whether an action takes a resource off its node, or announces that.
+func vacates(a *graph.Action) bool { return performs(a, "stop") || performs(a, "migrate_to") }
 
 func describeHeldStops(held map[string]bool, awaited []awaitedOperation) string {
 	starts := map[string]bool{}
@@ -114,10 +145,6 @@ func isStop(a *graph.Action) bool {
 	return a.Kind == graph.Resource && a.Rsc != nil && a.Task == "stop"
 }
 
-func startsCloneInstance(a *graph.Action) bool {
-	return a.Task == "start" && a.Attr("CRM_meta_clone") != ""
-}
-
 // startedWhileLeaving reports whether a stop concerns an instance that was still starting when its node was
 // asked to shut down. It has not served, and members that wait for each other must be able to leave.
 func (p peerStops) startedWhileLeaving(stop *graph.Action) bool {
@@ -127,13 +154,13 @@ func (p peerStops) startedWhileLeaving(stop *graph.Action) bool {
 		(pending(last) || atoi(last.Get("last-rc-change")) >= requested)
 }
 
-// findRecoveries returns a test for stops and demotions that a failure has caused.
+// findRecoveries returns a test for stops and demotions that follow a failure, or end multiple activity.
 func (p peerStops) findRecoveries() func(stop *graph.Action) bool {
 	type instance struct{ primitive, node string }
 	failed, evacuated := map[instance]bool{}, map[string]bool{}
 	p.cluster.Each(func(r *status.Resource) {
 		for _, place := range r.Places {
-			if r.Failed {
+			if r.Failed || len(r.Places) > 1 {
 				failed[instance{primitiveID(r.ID), place.Node}] = true
 			}
 		}

@@ -10,30 +10,48 @@ import (
 	"mainstay/status"
 )
 
-// listPrematureActivations returns the primitives that a plan would start or promote too early: they are
-// ordered after a clone whose instance is still being started or promoted. The scheduler takes that
+// findPrematureActivations returns the primitives that a plan would start, promote or migrate too early: they
+// are ordered after a clone whose instance is still being started or promoted. The scheduler takes that
 // operation as finished. An instance on another node does not matter while one of its peers serves.
-func listPrematureActivations(root *cib.Elem, now Time, running []*graph.Action, plan *sched.Result) (ids []string) {
-	var predecessors func(id string) []*resolve.Resource
+func findPrematureActivations(root *cib.Elem, now Time, running []*graph.Action, plan *sched.Result) map[string]bool {
+	if len(running) == 0 {
+		return nil
+	}
+	predecessors := resolve.New(root, now.Wall).Predecessors()
+	hasPeer := make([]bool, len(running))
+	for i, op := range running {
+		hasPeer[i] = op.Task == "start" && keepsServing(root, primitiveID(op.Rsc.ID), plan)
+	}
+	premature := map[string]bool{}
 	for _, a := range plan.Graph.Actions {
-		if !activates(a) || !changesState(a) {
+		node := findDestination(root, a)
+		if node == "" {
 			continue
-		}
-		if predecessors == nil {
-			predecessors = resolve.New(root, now.Wall).Predecessors()
 		}
 		id := primitiveID(a.Rsc.ID)
 		first := predecessors(id)
-		isNeeded := func(op *graph.Action) bool {
-			clone := primitiveID(op.Rsc.ID)
-			return slices.ContainsFunc(first, func(r *resolve.Resource) bool { return r.ID == clone }) &&
-				(op.Task == "promote" || op.Node == a.Node || !keepsServing(root, clone, plan))
-		}
-		if slices.ContainsFunc(running, isNeeded) {
-			ids = append(ids, id)
+		for i, op := range running {
+			isClone := func(r *resolve.Resource) bool { return r.ID == primitiveID(op.Rsc.ID) }
+			if (op.Node == node || !hasPeer[i]) && slices.ContainsFunc(first, isClone) {
+				premature[id] = true
+			}
 		}
 	}
-	return ids
+	return premature
+}
+
+// findDestination returns the node on which an action activates a resource, if any. A live migration
+// that has begun is always completed.
+func findDestination(root *cib.Elem, a *graph.Action) string {
+	switch {
+	case !changesState(a):
+		return ""
+	case activates(a):
+		return a.Node
+	case a.Task == "migrate_to" && lastOperation(root, operationOf(a)).Get("operation") != "migrate_to":
+		return a.Attr("CRM_meta_migrate_target")
+	}
+	return ""
 }
 
 // keepsServing reports whether a primitive has a healthy instance that a plan leaves running.

@@ -30,21 +30,25 @@ func (s *stage) moveAddress(node string) {
 }
 
 // obeyBeside answers all orders except a running one, which it replaces if a plan repeats it. It lists the
-// starts and stops of vip.
+// starts, stops and migrations of vip.
 func (s *stage) obeyBeside(running *Order) string {
 	skip := func(o Order) bool {
-		if running != nil && o.Action.Key == running.Action.Key && o.Node == running.Node {
-			*running = o
+		if o.Action.Rsc == nil {
 			return true
 		}
-		return o.Action.Rsc == nil
+		repeats := running != nil && operationOf(o.Action) == operationOf(running.Action)
+		if repeats {
+			*running = o
+		}
+		return repeats
 	}
+	isChange := func(a string) bool { return strings.HasPrefix(a, "vip_st") || strings.HasPrefix(a, "vip_migrate") }
 	var done []string
 	for range 3 {
 		s.wait(overtime)
 		done = append(done, s.obey(skip)...)
 	}
-	return strings.Join(slices.DeleteFunc(done, func(a string) bool { return !strings.HasPrefix(a, "vip_st") }), ", ")
+	return strings.Join(slices.DeleteFunc(done, func(a string) bool { return !isChange(a) }), ", ")
 }
 
 func TestDependentWaitsForStartingInstance(t *testing.T) {
@@ -82,6 +86,34 @@ func TestDependentWaitsForStartingInstance(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestMultipleActivityEndsDuringJoin(t *testing.T) {
+	s := newTriple(t)
+	s.addAddress(true)
+	start := s.beginJoin(cloneWith("c", "notify", "false", slowApp))
+	s.moveAddress("n2")
+	s.report("n3", &graph.Rsc{ID: "vip", Class: "ocf", Provider: "sim", Type: "Dummy"}, "vip_last_0", "vip_monitor_0",
+		"monitor", "0", Key{UUID: "other", Target: agent.NotRunning}.String(), agent.Done, agent.OK)
+	if got, want := s.obeyBeside(&start), "vip_stop_0 n1, vip_stop_0 n3"; got != want {
+		t.Errorf("during the start: %q, want %q", got, want)
+	}
+}
+
+func TestMigrationWaitsForStartingInstance(t *testing.T) {
+	s := newStage(t, "", "")
+	s.sync(false, 1, 2)
+	s.addAddress(true)
+	s.edit(cib.OpModify, "resources", `<primitive id="vip"><meta_attributes id="vm">
+		<nvpair id="vm1" name="allow-migrate" value="true"/></meta_attributes></primitive>`)
+	start := s.beginJoin(cloneWith("c", "notify", "false", slowApp))
+	s.moveAddress("n2")
+	if got := s.obeyBeside(&start); got != "" {
+		t.Errorf("during the start: %s", got)
+	}
+	s.answer(start, agent.Done, agent.OK)
+	s.wait(overtime)
+	s.take("vip_migrate_to_0")
 }
 
 func TestDependentNeedsOneRunningInstance(t *testing.T) {
