@@ -285,10 +285,13 @@ func VerifyPower(f cluster.Facts) effect.List {
 	return effect.List{effect.Fence{In: fence.VerifyPower{Ring: f.View.Ring, Enabled: f.Tolerance > 0}}}
 }
 
-// IsBeingFenced reports whether the members have agreed to fence a node, or have just done so.
+// IsBeingFenced reports whether the members have agreed to fence a node, or have fenced one that is still a
+// member. If it had left before, what answers now has booted since, and deserves the stall tolerance.
 func (m *Machine) IsBeingFenced(f cluster.Facts, node string) bool {
+	n, _ := f.Conf.ByName(node)
 	in, fenced := m.fencedIn[node]
-	return fenced && in == f.View.Ring.Seq || m.anyPending(func(e fence.Event) bool { return e.Target == node && e.Action != "on" })
+	return fenced && in == f.View.Ring.Seq && f.View.Has(n.ID) ||
+		m.anyPending(func(e fence.Event) bool { return e.Target == node && e.Action != "on" })
 }
 
 func (m *Machine) anyPending(match func(fence.Event) bool) bool {

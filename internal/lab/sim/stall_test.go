@@ -79,6 +79,42 @@ func TestStallDuringMembershipChange(t *testing.T) {
 	})
 }
 
+// A node that returns from its fencing is as busy as any that boots, and may stall while it joins.
+func TestSimStallsOfReturningNodesAreHarmless(t *testing.T) {
+	eachSeed(t, func(t *testing.T, seed uint64) {
+		for _, size := range []struct{ nodes, lost int }{{3, 1}, {5, 2}} {
+			c := tolerant(t, seed, size.nodes, Sample(size.nodes))
+			returning, survivor := c.Machines[:size.lost], c.Machines[size.lost].Name
+			var losses []Fault
+			for _, m := range returning {
+				losses = append(losses, Fault{Kind: PowerLoss, Node: m.Name})
+			}
+			timeToFence(c, losses...)
+			for limit := c.Now + time.Minute; len(c.Running()) <= size.nodes-size.lost && c.Now < limit; {
+				c.Run(c.Now + 200*time.Microsecond) // the steps of RunWhile are longer than a join
+			}
+			began, view := c.Now, c.state[survivor].View.Ring
+			if len(c.state[survivor].View.Members) != size.nodes-size.lost {
+				t.Fatalf("seed %d, %+v: the nodes are not about to join\n%s", seed, size, c.Timeline())
+			}
+			for i := 0; i < 40 && len(c.state[survivor].View.Members) < size.nodes; i++ {
+				c.Run(c.Now + time.Duration(c.rng.Int64N(int64(2*time.Millisecond))))
+				stall := Fault{Kind: Freeze, Node: returning[c.rng.IntN(size.lost)].Name}
+				c.Inject(stall)
+				c.Run(c.Now + time.Second)
+				c.Repair(stall)
+				if now := c.state[survivor].View; now.Ring != view && len(now.Members) <= size.nodes-size.lost {
+					t.Fatalf("seed %d, %+v: %s was given up: %v\n%s", seed, size, stall.Node, now, c.Timeline())
+				}
+			}
+			awaitQuiet(t, c)
+			if fencings := c.Fencings(began); len(fencings) > 0 {
+				t.Fatalf("seed %d, %+v: %v\n%s", seed, size, fencings, c.Timeline())
+			}
+		}
+	})
+}
+
 func TestPowerLossIsFencedOnEvidence(t *testing.T) {
 	eachSeed(t, func(t *testing.T, seed uint64) {
 		for _, nodes := range []int{2, 3, 5} {
