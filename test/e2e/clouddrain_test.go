@@ -54,11 +54,12 @@ func (p *controlPlane) startDrainClients(t *testing.T) {
 			DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) { return p.cloud.Dial(ctx, glance) }}}
 	}
 	busy, uploads := newClient(), newClient()
+	const longestStep = 900 * time.Millisecond // served needs three answers in 3 s
 	p.apis = map[string]*playground.Asker{
-		"keep-alive": playground.StartAsker(3**askStep, func(ctx context.Context) error {
+		"keep-alive": playground.StartAsker(min(3**askStep, longestStep), func(ctx context.Context) error {
 			return request(ctx, busy, http.MethodGet, "/v2/images?limit=1", strings.NewReader(" "))
 		}),
-		"writes": playground.StartAsker(10**askStep, func(ctx context.Context) error {
+		"writes": playground.StartAsker(min(10**askStep, longestStep), func(ctx context.Context) error {
 			_, err := p.cloud.Upload(ctx, p.token, "written", []byte("data"))
 			return err
 		}),
