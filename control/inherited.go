@@ -20,7 +20,7 @@ func (c *Control) inheritActivations() {
 			config = resolve.New(c.root, c.now.Wall)
 		}
 		r := config.Resource(primitiveID(a.Rsc.ID))
-		if !isCloned(r) {
+		if !r.HasInstances() {
 			continue
 		}
 		op := awaitedOperation{action: a, isInstance: true}
@@ -44,13 +44,4 @@ func listPendingActivations(root *cib.Elem) (actions []*graph.Action) {
 		}
 	}
 	return actions
-}
-
-func isCloned(r *resolve.Resource) bool {
-	for r != nil && r.Parent != nil {
-		if r = r.Parent; r.Elem().Name() != "group" {
-			return true
-		}
-	}
-	return false
 }

@@ -31,7 +31,7 @@ func (x *relations) listRunningBefore(r *Resource) (ids []string) {
 	isColocation := func(rel *relation) bool { return rel.score >= cib.Infinity }
 	companions := x.follow(r, isColocation)
 	// Two resources share a node if both follow one that runs on a single node.
-	isAnchor := func(a *Resource) bool { return !a.hasInstances() && slices.Contains(companions, a) }
+	isAnchor := func(a *Resource) bool { return !a.HasInstances() && slices.Contains(companions, a) }
 	for _, first := range x.follow(r, isOrder)[1:] {
 		if slices.Contains(companions, first) || slices.ContainsFunc(x.follow(first, isColocation), isAnchor) {
 			ids = append(ids, first.ID)
@@ -58,7 +58,8 @@ func (x *relations) follow(r *Resource, isKind func(*relation) bool) []*Resource
 	return list
 }
 
-func (r *Resource) hasInstances() bool {
+// HasInstances reports whether a resource is a clone or a bundle, or part of one. It is false for nil.
+func (r *Resource) HasInstances() bool {
 	for ; r != nil; r = r.Parent {
 		if slices.Contains([]string{"clone", "master", "bundle"}, r.own.Name()) {
 			return true
