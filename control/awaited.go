@@ -2,8 +2,8 @@ package control
 
 import (
 	"cmp"
-	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"mainstay/cib/option"
@@ -95,23 +95,36 @@ func (c *Control) stillAwaited(op awaitedOperation) bool {
 
 // deferral is what has to wait for some operations.
 type deferral struct {
-	activations map[string]bool // of primitives
-	stops       map[string]bool // of primitives
+	activations map[string]bool    // of primitives
+	stops       map[string]bool    // of primitives
+	migrations  map[operation]bool // their migrate_to
 	exclusions  []exclusion
 	running     map[operation]bool // a plan repeats their orders in order to get their results
 }
 
-func (d deferral) isEmpty() bool { return len(d.activations)+len(d.stops)+len(d.exclusions) == 0 }
+func (d deferral) isEmpty() bool {
+	return len(d.activations)+len(d.stops)+len(d.migrations)+len(d.exclusions) == 0
+}
 
 func (d deferral) covers(a *graph.Action) bool {
 	return activates(a) && d.activations[primitiveID(a.Rsc.ID)] ||
 		vacates(a) && d.stops[primitiveID(a.Rsc.ID)] ||
+		a.Task == "migrate_to" && changesState(a) && d.migrations[operationOf(a)] ||
 		slices.ContainsFunc(d.exclusions, func(x exclusion) bool { return x.covers(a) }) && !d.running[operationOf(a)]
+}
+
+// listMigrating returns the primitives whose live migration waits.
+func (d deferral) listMigrating() (ids []string) {
+	for op := range d.migrations { //order: sorted below
+		ids = append(ids, primitiveID(op.rsc))
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
 }
 
 // findDeferral returns what has to wait in a plan for those operations that are still in progress.
 func (c *Control) findDeferral(awaited []awaitedOperation, plan *sched.Result) deferral {
-	d := deferral{activations: map[string]bool{}, running: map[operation]bool{}}
+	d := deferral{activations: map[string]bool{}, migrations: map[operation]bool{}, running: map[operation]bool{}}
 	var joins []*join
 	var instances []*graph.Action
 	for _, op := range awaited {
@@ -131,13 +144,16 @@ func (c *Control) findDeferral(awaited []awaitedOperation, plan *sched.Result) d
 			joins = append(joins, op.join)
 		}
 	}
-	premature := findPrematureActivations(c.root, c.now, instances, plan)
-	maps.Copy(d.activations, premature)
+	for _, a := range findPrematureActivations(c.root, c.now, instances, plan) {
+		if a.Task == "migrate_to" {
+			d.migrations[operationOf(a)] = true
+		} else {
+			d.activations[primitiveID(a.Rsc.ID)] = true
+		}
+	}
 	if len(joins) > 0 {
 		stops := peerStops{root: c.root, now: c.now, cluster: plan.Status}
-		postponed := d.findPostponed(plan.Graph)
-		maps.Copy(postponed, premature) // a live migration has no start of its own
-		d.stops = stops.findHeld(joins, postponed, d.removeFrom(plan.Graph))
+		d.stops = stops.findHeld(joins, d.findPostponed(plan.Graph), d.removeFrom(plan.Graph))
 	}
 	return d
 }
@@ -163,6 +179,9 @@ func (c *Control) deferDependents(res *sched.Result) (*sched.Result, bool) {
 	}
 	if len(deferred.stops) > 0 {
 		c.emit(Note{"info", describeHeldStops(deferred.stops, c.awaited)})
+	}
+	if ids := deferred.listMigrating(); len(ids) > 0 {
+		c.emit(Note{"info", "migrating " + strings.Join(ids, ", ") + " waits for a clone's start or promotion"})
 	}
 	reduced := *res
 	reduced.Graph = deferred.removeFrom(res.Graph)

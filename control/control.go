@@ -479,7 +479,7 @@ func (c *Control) adopt(j *job, res *sched.Result) {
 		c.trigger = j.trigger
 		return
 	}
-	if c.replanSwitchover(*j, res, restarts) {
+	if c.replanWithoutMigrations(*j, res, restarts) || c.replanSwitchover(*j, res, restarts) {
 		return
 	}
 	c.recordMaintenance(res.Graph)

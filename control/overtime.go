@@ -54,8 +54,9 @@ func (c *Control) overtakeFor(plan *sched.Result) {
 		g = deferred.removeFrom(g)
 	}
 	isReady := func(a *graph.Action) bool { return !concerned(busy, a) }
-	// Only the next plan reports held stops, and limits how long they delay a shutdown.
-	if len(deferred.stops) > 0 || slices.ContainsFunc(firstActions(transit.Start{Graph: g}), isReady) {
+	// Only the next plan reports held stops and migrations, and limits how long they delay a shutdown.
+	isHolding := len(deferred.stops)+len(deferred.migrations) > 0
+	if isHolding || slices.ContainsFunc(firstActions(transit.Start{Graph: g}), isReady) {
 		c.queued = queued
 		c.rounds.unfinished()
 		c.giveUp("other actions are waiting")

@@ -32,6 +32,8 @@ func (j *join) limitDelay(cluster *status.Cluster, now time.Duration) {
 	}
 }
 
+func (j *join) hasYielded(now time.Duration) bool { return j.yieldsAt != 0 && now >= j.yieldsAt }
+
 // peerStops decides which stops wait because another instance of their clone is starting. That one may be
 // joining them, and would otherwise go on with older data. Pacemaker waits in every case; here a stop
 // waits only if nothing urgent depends on it.
@@ -45,8 +47,7 @@ type peerStops struct {
 // would only be down for longer. The instances of a clone wait together, because notifications announce
 // all their stops at once.
 func (p peerStops) findHeld(joins []*join, postponed map[string]bool, plan *graph.Graph) map[string]bool {
-	hasYielded := func(j *join) bool { return j.yieldsAt != 0 && p.now.Mono >= j.yieldsAt }
-	joins = slices.DeleteFunc(slices.Clone(joins), hasYielded)
+	joins = slices.DeleteFunc(slices.Clone(joins), func(j *join) bool { return j.hasYielded(p.now.Mono) })
 	if len(joins) == 0 || !p.cluster.Quorate { // another partition may be about to take the resources over
 		return nil
 	}

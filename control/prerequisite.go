@@ -10,10 +10,10 @@ import (
 	"mainstay/status"
 )
 
-// findPrematureActivations returns the primitives that a plan would start, promote or migrate too early: they
+// findPrematureActivations returns the starts, promotions and migrations that come too early: their resources
 // are ordered after a clone whose instance is still being started or promoted. The scheduler takes that
 // operation as finished. An instance on another node does not matter while one of its peers serves.
-func findPrematureActivations(root *cib.Elem, now Time, running []*graph.Action, plan *sched.Result) map[string]bool {
+func findPrematureActivations(root *cib.Elem, now Time, running []*graph.Action, plan *sched.Result) []*graph.Action {
 	if len(running) == 0 {
 		return nil
 	}
@@ -22,18 +22,18 @@ func findPrematureActivations(root *cib.Elem, now Time, running []*graph.Action,
 	for i, op := range running {
 		hasPeer[i] = op.Task == "start" && keepsServing(root, primitiveID(op.Rsc.ID), plan)
 	}
-	premature := map[string]bool{}
+	var premature []*graph.Action
 	for _, a := range plan.Graph.Actions {
 		node := findDestination(root, a)
 		if node == "" {
 			continue
 		}
-		id := primitiveID(a.Rsc.ID)
-		first := predecessors(id)
+		first := predecessors(primitiveID(a.Rsc.ID))
 		for i, op := range running {
 			isClone := func(r *resolve.Resource) bool { return r.ID == primitiveID(op.Rsc.ID) }
 			if (op.Node == node || !hasPeer[i]) && slices.ContainsFunc(first, isClone) {
-				premature[id] = true
+				premature = append(premature, a)
+				break
 			}
 		}
 	}

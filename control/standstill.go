@@ -43,9 +43,7 @@ func pinned(root *cib.Elem) *cib.Elem {
 
 func pin(e *cib.Elem) *cib.Elem {
 	if e.Name() == "primitive" || e.Name() == "bundle" {
-		id := e.ID() + "-restless"
-		pair := cib.New("nvpair").With("id", id+"-stickiness").With("name", "resource-stickiness").With("value", "INFINITY")
-		return e.Append(cib.New("meta_attributes").With("id", id).With("score", "INFINITY").Append(pair))
+		return overrideMeta(e, e.ID()+"-restless", "resource-stickiness", "INFINITY")
 	}
 	if e.Name() == "rsc_colocation" && !mandatory(e) {
 		return e.With("influence", "false")
