@@ -19,9 +19,8 @@ type awaitedOperation struct {
 	action     *graph.Action
 	dependents []string // primitives that must not be started or promoted yet
 	excluded   exclusion
-	isInstance bool          // it starts or promotes a clone instance
-	join       *join         // nil unless it starts a clone instance
-	deadline   time.Duration // when a result is no longer expected
+	instance   *pendingInstance // nil unless it starts or promotes a clone instance
+	deadline   time.Duration    // when a result is no longer expected
 }
 
 // rememberUnfinished keeps what later transitions need to know about the active one.
@@ -37,10 +36,8 @@ func (c *Control) findAwaited() []awaitedOperation {
 	for _, a := range c.transit.InFlight() {
 		op := awaitedOperation{action: a, excluded: exclusions.find(a)}
 		if (a.Task == "start" || a.Task == "promote") && a.Attr("CRM_meta_clone") != "" {
-			op.dependents, op.isInstance = c.listDependents(a, owed), true
-			if a.Task == "start" {
-				op.join = cmp.Or(c.findJoin(a), &join{start: a})
-			}
+			op.dependents = c.listDependents(a, owed)
+			op.instance = cmp.Or(c.findInstance(a), &pendingInstance{action: a})
 		} else if op.excluded.isEmpty() {
 			continue
 		}
@@ -55,11 +52,11 @@ func (op awaitedOperation) concerns(a *graph.Action) bool {
 	return operationOf(op.action) == operationOf(a)
 }
 
-// findJoin returns the join of a start that is awaited already, as when a plan has repeated its order.
-func (c *Control) findJoin(start *graph.Action) *join {
+// findInstance returns the instance of an action that is awaited already, as when a plan has repeated its order.
+func (c *Control) findInstance(a *graph.Action) *pendingInstance {
 	for _, op := range c.awaited {
-		if op.join != nil && op.concerns(start) {
-			return op.join
+		if op.instance != nil && op.concerns(a) {
+			return op.instance
 		}
 	}
 	return nil
@@ -98,6 +95,8 @@ type deferral struct {
 	activations map[string]bool    // of primitives
 	stops       map[string]bool    // of primitives
 	migrations  map[operation]bool // their migrate_to
+	migrating   []string           // the primitives of those, and of migrations that follow a deferred activation
+	instances   []*pendingInstance
 	exclusions  []exclusion
 	running     map[operation]bool // a plan repeats their orders in order to get their results
 }
@@ -113,20 +112,9 @@ func (d deferral) covers(a *graph.Action) bool {
 		slices.ContainsFunc(d.exclusions, func(x exclusion) bool { return x.covers(a) }) && !d.running[operationOf(a)]
 }
 
-// listMigrating returns the primitives whose live migration waits.
-func (d deferral) listMigrating() (ids []string) {
-	for op := range d.migrations { //order: sorted below
-		ids = append(ids, primitiveID(op.rsc))
-	}
-	slices.Sort(ids)
-	return slices.Compact(ids)
-}
-
 // findDeferral returns what has to wait in a plan for those operations that are still in progress.
 func (c *Control) findDeferral(awaited []awaitedOperation, plan *sched.Result) deferral {
 	d := deferral{activations: map[string]bool{}, migrations: map[operation]bool{}, running: map[operation]bool{}}
-	var joins []*join
-	var instances []*graph.Action
 	for _, op := range awaited {
 		if !c.stillAwaited(op) {
 			continue
@@ -137,24 +125,23 @@ func (c *Control) findDeferral(awaited []awaitedOperation, plan *sched.Result) d
 		if !op.excluded.isEmpty() {
 			d.exclusions, d.running[operationOf(op.action)] = append(d.exclusions, op.excluded), true
 		}
-		if op.isInstance {
-			instances = append(instances, op.action)
-		}
-		if op.join != nil {
-			joins = append(joins, op.join)
+		if op.instance != nil {
+			d.instances = append(d.instances, op.instance)
 		}
 	}
-	for _, a := range findPrematureActivations(c.root, c.now, instances, plan) {
+	if len(d.instances) == 0 {
+		return d
+	}
+	for _, a := range findPrematureActivations(c.root, c.now, d.instances, plan) {
 		if a.Task == "migrate_to" {
 			d.migrations[operationOf(a)] = true
 		} else {
 			d.activations[primitiveID(a.Rsc.ID)] = true
 		}
 	}
-	if len(joins) > 0 {
-		stops := peerStops{root: c.root, now: c.now, cluster: plan.Status}
-		d.stops = stops.findHeld(joins, d.findPostponed(plan.Graph), d.removeFrom(plan.Graph))
-	}
+	d.migrating = d.listMigrating(c.root, plan.Graph)
+	stops := peerStops{root: c.root, now: c.now, cluster: plan.Status}
+	d.stops = stops.findHeld(d.instances, d.findPostponed(plan.Graph), d.removeFrom(plan.Graph))
 	return d
 }
 
@@ -163,8 +150,8 @@ func (c *Control) findDeferral(awaited []awaitedOperation, plan *sched.Result) d
 func (c *Control) deferDependents(res *sched.Result) (*sched.Result, bool) {
 	c.awaited = slices.DeleteFunc(c.awaited, func(op awaitedOperation) bool { return !c.stillAwaited(op) })
 	for _, op := range c.awaited {
-		if op.join != nil {
-			op.join.limitDelay(res.Status, c.now.Mono)
+		if op.instance != nil {
+			op.instance.limitDelay(res.Status, c.now.Mono)
 		}
 	}
 	deferred := c.findDeferral(c.awaited, res)
@@ -173,15 +160,15 @@ func (c *Control) deferDependents(res *sched.Result) (*sched.Result, bool) {
 	}
 	for _, op := range c.awaited {
 		c.recheckIn(op.deadline - c.now.Mono)
-		if op.join != nil && op.join.yieldsAt > c.now.Mono {
-			c.recheckIn(op.join.yieldsAt - c.now.Mono)
+		if op.instance != nil && op.instance.yieldsAt > c.now.Mono {
+			c.recheckIn(op.instance.yieldsAt - c.now.Mono)
 		}
 	}
 	if len(deferred.stops) > 0 {
 		c.emit(Note{"info", describeHeldStops(deferred.stops, c.awaited)})
 	}
-	if ids := deferred.listMigrating(); len(ids) > 0 {
-		c.emit(Note{"info", "migrating " + strings.Join(ids, ", ") + " waits for a clone's start or promotion"})
+	if ids := deferred.migrating; len(ids) > 0 {
+		c.emit(Note{"info", "migrating " + strings.Join(ids, ", ") + " waits for " + describeInstances(c.awaited)})
 	}
 	reduced := *res
 	reduced.Graph = deferred.removeFrom(res.Graph)

@@ -1,6 +1,7 @@
 package control
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -121,11 +122,10 @@ func (s *stage) answer(o Order, status agent.Status, rc agent.Code) {
 	}
 	interval := a.Attr("CRM_meta_interval")
 	id := a.Rsc.ID + "_last_0"
-	if interval == "" {
-		interval = "0"
-	} else {
+	if interval != "" || strings.HasPrefix(a.Task, "migrate_") {
 		id = a.Key
 	}
+	interval = cmp.Or(interval, "0")
 	s.report(o.Node, a.Rsc, id, a.Key, a.Task, interval, o.Key.String(), status, rc)
 }
 

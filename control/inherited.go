@@ -23,11 +23,8 @@ func (c *Control) inheritActivations() {
 		if !r.HasInstances() {
 			continue
 		}
-		op := awaitedOperation{action: a, isInstance: true}
+		op := awaitedOperation{action: a, instance: &pendingInstance{action: a}}
 		op.deadline = c.now.Mono + r.Operation(a.Task, 0).Timeout + c.duration(option.ClusterDelay)
-		if a.Task == "start" {
-			op.join = &join{start: a}
-		}
 		c.awaited = append(c.awaited, op)
 	}
 }

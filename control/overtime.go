@@ -55,7 +55,7 @@ func (c *Control) overtakeFor(plan *sched.Result) {
 	}
 	isReady := func(a *graph.Action) bool { return !concerned(busy, a) }
 	// Only the next plan reports held stops and migrations, and limits how long they delay a shutdown.
-	isHolding := len(deferred.stops)+len(deferred.migrations) > 0
+	isHolding := len(deferred.stops)+len(deferred.migrating) > 0
 	if isHolding || slices.ContainsFunc(firstActions(transit.Start{Graph: g}), isReady) {
 		c.queued = queued
 		c.rounds.unfinished()

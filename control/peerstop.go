@@ -4,35 +4,12 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"mainstay/cib"
 	"mainstay/cib/resolve"
 	"mainstay/graph"
 	"mainstay/status"
 )
-
-// maxShutdownDelay is how long a start may keep a node from leaving. That leaves most of the 20 minutes
-// after which a draining node gives up and is fenced.
-const maxShutdownDelay = 5 * time.Minute
-
-// join is the start of a clone instance, which may need its running peers.
-type join struct {
-	start    *graph.Action
-	yieldsAt time.Duration // when it no longer delays stops; 0 unless a node is leaving
-}
-
-// limitDelay starts or cancels the time for which the join may delay a shutdown.
-func (j *join) limitDelay(cluster *status.Cluster, now time.Duration) {
-	switch {
-	case !slices.ContainsFunc(cluster.Nodes, func(n status.Node) bool { return n.Online && n.Shutdown }):
-		j.yieldsAt = 0
-	case j.yieldsAt == 0:
-		j.yieldsAt = now + maxShutdownDelay
-	}
-}
-
-func (j *join) hasYielded(now time.Duration) bool { return j.yieldsAt != 0 && now >= j.yieldsAt }
 
 // peerStops decides which stops wait because another instance of their clone is starting. That one may be
 // joining them, and would otherwise go on with older data. Pacemaker waits in every case; here a stop
@@ -43,12 +20,12 @@ type peerStops struct {
 	cluster *status.Cluster
 }
 
-// findHeld returns the primitives that must not stop yet: those of the joins, and the postponed ones, which
-// would only be down for longer. The instances of a clone wait together, because notifications announce
-// all their stops at once.
-func (p peerStops) findHeld(joins []*join, postponed map[string]bool, plan *graph.Graph) map[string]bool {
-	joins = slices.DeleteFunc(slices.Clone(joins), func(j *join) bool { return j.hasYielded(p.now.Mono) })
-	if len(joins) == 0 || !p.cluster.Quorate { // another partition may be about to take the resources over
+// findHeld returns the primitives that must not stop yet: those with a starting instance, and the postponed
+// ones, which would only be down for longer. The instances of a clone wait together, because notifications
+// announce all their stops at once.
+func (p peerStops) findHeld(pending []*pendingInstance, postponed map[string]bool, plan *graph.Graph) map[string]bool {
+	pending = slices.DeleteFunc(slices.Clone(pending), func(i *pendingInstance) bool { return i.hasYielded(p.now.Mono) })
+	if len(pending) == 0 || !p.cluster.Quorate { // another partition may be about to take the resources over
 		return nil
 	}
 	isRecovery := p.findRecoveries()
@@ -58,8 +35,10 @@ func (p peerStops) findHeld(joins []*join, postponed map[string]bool, plan *grap
 			continue
 		}
 		id := primitiveID(a.Rsc.ID)
-		needsIt := func(j *join) bool { return primitiveID(j.start.Rsc.ID) == id && j.start.Node != a.Node }
-		if slices.ContainsFunc(joins, needsIt) {
+		needsIt := func(i *pendingInstance) bool {
+			return i.action.Task == "start" && primitiveID(i.action.Rsc.ID) == id && i.action.Node != a.Node
+		}
+		if slices.ContainsFunc(pending, needsIt) {
 			clones[id] = true
 		} else if postponed[id] {
 			held[id] = true
@@ -68,7 +47,7 @@ func (p peerStops) findHeld(joins []*join, postponed map[string]bool, plan *grap
 	if len(clones)+len(held) == 0 {
 		return nil
 	}
-	isUrgent := p.findUrgency(joins, plan, isRecovery)
+	isUrgent := p.findUrgency(pending, plan, isRecovery)
 	needed := findNeededStops(plan, func(a *graph.Action) bool { return isUrgent(a, "") })
 	maps.DeleteFunc(held, func(id string, _ bool) bool { return needed[id] })
 	for id := range clones {
@@ -81,12 +60,12 @@ func (p peerStops) findHeld(joins []*join, postponed map[string]bool, plan *grap
 
 // findUrgency returns a test for the actions of a failover or a recovery, and for those that release what
 // another site may take over. The recovery of one clone can be left out, so that its healthy instances stay.
-func (p peerStops) findUrgency(joins []*join, plan *graph.Graph,
+func (p peerStops) findUrgency(pending []*pendingInstance, plan *graph.Graph,
 	isRecovery func(*graph.Action) bool) func(a *graph.Action, except string) bool {
 	lacksTicket := p.findLostTickets()
 	waitsAnyway := findFollowers(plan, func(a *graph.Action) bool {
-		isRepeated := func(j *join) bool { return operationOf(a) == operationOf(j.start) }
-		return changesState(a) && slices.ContainsFunc(joins, isRepeated)
+		isRepeated := func(i *pendingInstance) bool { return operationOf(a) == operationOf(i.action) }
+		return changesState(a) && slices.ContainsFunc(pending, isRepeated)
 	})
 	return func(a *graph.Action, except string) bool {
 		if waitsAnyway[a.ID] {
@@ -132,14 +111,7 @@ func findNeededStops(plan *graph.Graph, isUrgent func(*graph.Action) bool) map[s
 func vacates(a *graph.Action) bool { return performs(a, "stop") || performs(a, "migrate_to") }
 
 func describeHeldStops(held map[string]bool, awaited []awaitedOperation) string {
-	starts := map[string]bool{}
-	for _, op := range awaited {
-		if op.join != nil {
-			starts[op.action.Rsc.ID+" on "+op.action.Node] = true
-		}
-	}
-	list := func(set map[string]bool) string { return strings.Join(slices.Sorted(maps.Keys(set)), ", ") }
-	return "stopping " + list(held) + " waits for the start of " + list(starts)
+	return "stopping " + strings.Join(slices.Sorted(maps.Keys(held)), ", ") + " waits for " + describeInstances(awaited)
 }
 
 func isStop(a *graph.Action) bool {

@@ -13,14 +13,12 @@ import (
 // findPrematureActivations returns the starts, promotions and migrations that come too early: their resources
 // are ordered after a clone whose instance is still being started or promoted. The scheduler takes that
 // operation as finished. An instance on another node does not matter while one of its peers serves.
-func findPrematureActivations(root *cib.Elem, now Time, running []*graph.Action, plan *sched.Result) []*graph.Action {
-	if len(running) == 0 {
-		return nil
-	}
+func findPrematureActivations(root *cib.Elem, now Time, running []*pendingInstance,
+	plan *sched.Result) []*graph.Action {
 	predecessors := resolve.New(root, now.Wall).Predecessors()
 	hasPeer := make([]bool, len(running))
 	for i, op := range running {
-		hasPeer[i] = op.Task == "start" && keepsServing(root, primitiveID(op.Rsc.ID), plan)
+		hasPeer[i] = op.action.Task == "start" && keepsServing(root, primitiveID(op.action.Rsc.ID), plan)
 	}
 	var premature []*graph.Action
 	for _, a := range plan.Graph.Actions {
@@ -30,8 +28,8 @@ func findPrematureActivations(root *cib.Elem, now Time, running []*graph.Action,
 		}
 		first := predecessors(primitiveID(a.Rsc.ID))
 		for i, op := range running {
-			isClone := func(r *resolve.Resource) bool { return r.ID == primitiveID(op.Rsc.ID) }
-			if (op.Node == node || !hasPeer[i]) && slices.ContainsFunc(first, isClone) {
+			isClone := func(r *resolve.Resource) bool { return r.ID == primitiveID(op.action.Rsc.ID) }
+			if (op.action.Node == node || !hasPeer[i]) && slices.ContainsFunc(first, isClone) {
 				premature = append(premature, a)
 				break
 			}
@@ -48,10 +46,15 @@ func findDestination(root *cib.Elem, a *graph.Action) string {
 		return ""
 	case activates(a):
 		return a.Node
-	case a.Task == "migrate_to" && lastOperation(root, operationOf(a)).Get("operation") != "migrate_to":
+	case beginsMigration(root, a):
 		return a.Attr("CRM_meta_migrate_target")
 	}
 	return ""
+}
+
+// beginsMigration reports whether an action is a migrate_to that is not already running.
+func beginsMigration(root *cib.Elem, a *graph.Action) bool {
+	return a.Task == "migrate_to" && changesState(a) && !pending(Migrating{Rsc: a.Rsc.ID, From: a.Node}.sent(root))
 }
 
 // keepsServing reports whether a primitive has a healthy instance that a plan leaves running.

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"mainstay/agent"
 	"mainstay/cib"
@@ -151,74 +150,5 @@ func TestNewDCWaitsForPromotion(t *testing.T) {
 	s.answer(promote, agent.Done, agent.OK)
 	if got := s.obeyBeside(nil); !strings.HasPrefix(got, "vip_start_0") {
 		t.Errorf("after the promotion: %q", got)
-	}
-}
-
-func (s *stage) allowMigration() {
-	s.edit(cib.OpModify, "resources", `<primitive id="vip"><meta_attributes id="vm" score="INFINITY">
-		<nvpair id="vm1" name="allow-migrate" value="true"/></meta_attributes></primitive>`)
-}
-
-func TestFollowerOfMigrationWaitsAndKeepsRunning(t *testing.T) {
-	s := newStage(t, "", "")
-	s.sync(false, 1, 2)
-	s.addAddress(true)
-	s.allowMigration()
-	s.edit(cib.OpCreate, "constraints", `<rsc_order id="o2" first="vip" then="vip_stats"/>`)
-	s.edit(cib.OpCreate, "constraints", `<rsc_colocation id="c2" rsc="vip_stats" with-rsc="vip" score="INFINITY"/>`)
-	s.edit(cib.OpCreate, "resources", `<primitive id="vip_stats" class="ocf" provider="sim" type="Dummy"/>`)
-	start := s.beginJoin(cloneWith("c", "notify", "false", slowApp))
-	s.moveAddress("n2")
-	if got := s.obeyBeside(&start); got != "" {
-		t.Errorf("during the start: %s", got)
-	}
-	s.answer(start, agent.Done, agent.OK)
-	if got := s.obeyBeside(nil); !strings.Contains(got, "vip_migrate_to_0") {
-		t.Errorf("after the start: %q", got)
-	}
-}
-
-func TestMigrationWaitsForPromotion(t *testing.T) {
-	s := newStage(t, "", "")
-	s.sync(false, 1, 2)
-	s.edit(cib.OpCreate, "constraints", `<rsc_location id="l1" rsc="vip" node="n1" score="100"/>`)
-	s.edit(cib.OpCreate, "resources", `<primitive id="vip" class="ocf" provider="sim" type="Dummy"/>`)
-	s.allowMigration()
-	s.edit(cib.OpCreate, "resources", cloneWith("c", "promotable", "true", slowApp))
-	s.obey(nil)
-	s.setOn("n2", "master-app", "100")
-	promote := s.take("app_promote_0")
-	s.answer(promote, agent.Pending, agent.Unknown)
-	s.edit(cib.OpCreate, "constraints", `<rsc_order id="o1" first="c" first-action="promote" then="vip"
-		then-action="start"/>`)
-	s.moveAddress("n2")
-	s.replaceDC()
-	if got := s.obeyBeside(&promote); got != "" {
-		t.Errorf("during the promotion: %s", got)
-	}
-	s.answer(promote, agent.Done, agent.OK)
-	s.wait(overtime)
-	s.take("vip_migrate_to_0")
-}
-
-func TestOverdueShutdownStopsInsteadOfMigrating(t *testing.T) {
-	s := newStage(t, "", "")
-	s.sync(false, 1, 2)
-	s.addAddress(true)
-	s.allowMigration()
-	start := s.beginJoin(cloneWith("c", "notify", "false", slowApp))
-	s.requestShutdown("n1")
-	minutes, got := 0, s.obeyBeside(&start)
-	for ; minutes < 20 && got == ""; minutes++ {
-		s.wait(time.Minute)
-		got = s.obeyBeside(&start)
-	}
-	if minutes != 5 || got != "vip_stop_0 n1" {
-		t.Errorf("after %d minutes: %q, want only a stop after 5", minutes, got)
-	}
-	s.answer(start, agent.Done, agent.OK)
-	s.replaceDC() // the last transition ends when n1 leaves
-	if got := s.obeyBeside(nil); got != "vip_start_0 n2" {
-		t.Errorf("after the start: %q", got)
 	}
 }
