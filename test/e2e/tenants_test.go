@@ -53,6 +53,8 @@ type neutronObject struct {
 	Alive            bool
 	MAC              string `json:"mac_address"`
 	HAState          string `json:"ha_state"`
+	StartedAt        string `json:"started_at"`
+	Heartbeat        string `json:"heartbeat_timestamp"`
 	FixedIPs         []struct {
 		Address string `json:"ip_address"`
 	} `json:"fixed_ips"`

@@ -36,9 +36,25 @@ func openRoutedCloud(t *testing.T) *tenantCloud {
 		return earlier
 	}
 	c.createNetworks(t)
+	c.awaitFirstSynchronization(t)
 	c.createRouter(t, "")
 	lastCloud.fixture = c
 	return c
+}
+
+// awaitFirstSynchronization waits for a later heartbeat of each L3 agent. An agent asks for its routers some
+// seconds after its start, and Neutron 26 can leave it without the HA port of a router that is being created.
+func (c *tenantCloud) awaitFirstSynchronization(t *testing.T) {
+	t.Helper()
+	isNew := func(a neutronObject) bool {
+		started, err := time.Parse(time.DateTime, a.StartedAt)
+		latest, _ := time.Parse(time.DateTime, a.Heartbeat)
+		return err != nil || latest.Sub(started) < 25*time.Second
+	}
+	c.poll(t, "the L3 agents to have run for 25 s", func() bool {
+		agents := c.list("agents?binary=neutron-l3-agent", "agents")
+		return len(agents) > 0 && !slices.ContainsFunc(agents, isNew)
+	})
 }
 
 // TestTenantTraffic sends traffic through an HA router while its nodes and agents fail.
