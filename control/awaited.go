@@ -35,7 +35,7 @@ func (c *Control) findAwaited() []awaitedOperation {
 	exclusions := exclusionFinder{root: c.root, now: c.now.Wall}
 	for _, a := range c.transit.InFlight() {
 		op := awaitedOperation{action: a, excluded: exclusions.find(a)}
-		if (a.Task == "start" || a.Task == "promote") && a.Attr("CRM_meta_clone") != "" {
+		if (a.Task == "start" || a.Task == "promote") && isInstance(a) {
 			op.dependents = c.listDependents(a, owed)
 			op.instance = cmp.Or(c.findInstance(a), &pendingInstance{action: a})
 		} else if op.excluded.isEmpty() {

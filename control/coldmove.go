@@ -28,7 +28,13 @@ func (d deferral) listMigrating(root *cib.Elem, g *graph.Graph) (ids []string) {
 func (p peerStops) listBlockingMigrations(d deferral, plan *graph.Graph) []string {
 	hasYielded := func(i *pendingInstance) bool { return i.hasYielded(p.now.Mono) }
 	isOverdue := slices.ContainsFunc(d.instances, hasYielded)
-	isUrgent := p.findUrgency(d.instances, plan, p.findRecoveries())
+	isRecovery, sources := p.findRecoveries(), map[string]bool{}
+	for _, a := range plan.Actions {
+		if beginsMigration(p.root, a) && slices.Contains(d.migrating, primitiveID(a.Rsc.ID)) {
+			sources[a.Node] = true
+		}
+	}
+	isUrgent := p.findUrgency(d.instances, plan, withoutDistantInstances(isRecovery, sources))
 	waitsAnyway := findFollowers(plan, func(a *graph.Action) bool {
 		id, isStart := strings.CutSuffix(a.Key, "_start_0") // a migration ends with a pseudo-action
 		return isStart && slices.Contains(d.migrating, primitiveID(id)) || activates(a) && d.covers(a)

@@ -2,6 +2,7 @@ package control
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -213,5 +214,41 @@ func TestStoppingResourceIsNotMigrated(t *testing.T) {
 	s.answer(stop, agent.Done, agent.OK)
 	if got := s.obeyBeside(nil); got != "vip_start_0 n2" {
 		t.Errorf("after the stop: %q", got)
+	}
+}
+
+func TestFailureOnThirdNodeDoesNotStopWaitingMigration(t *testing.T) {
+	for name, cause := range map[string]func(*stage){
+		"move":    func(s *stage) { s.moveAddress("n2") },
+		"standby": func(s *stage) { s.setOn("n1", "standby", "on") },
+		"no restart": func(s *stage) { // only then does the scheduler still plan a migration
+			s.moveAddress("n2")
+			s.edit(cib.OpCreate, "constraints", `<rsc_location id="l4" rsc="c" node="n3" score="-INFINITY"/>`)
+		},
+	} {
+		s := newTriple(t)
+		s.edit(cib.OpCreate, "constraints", `<rsc_location id="l3" rsc="vip" node="n3" score="-INFINITY"/>`)
+		s.addAddress(true)
+		s.allowMigration()
+		start := s.beginJoin(cloneWith("c", "interleave", "true", slowApp))
+		cause(s)
+		s.fail("n3", "app")
+		if got := s.obeyBeside(&start); got != "" {
+			t.Errorf("%s: during the start: %s", name, got)
+		}
+	}
+}
+
+func TestFollowerThatStartedWithShutdownKeepsRunning(t *testing.T) {
+	s := newStage(t, "", "")
+	s.sync(false, 1, 2)
+	s.addAddress(true)
+	s.allowMigration()
+	s.addFollower()
+	requested := strconv.FormatInt(s.at().Wall.Unix(), 10) // in the same second as the starts
+	start := s.beginJoin(cloneWith("c", "notify", "false", slowApp))
+	s.setOn("n1", "shutdown", requested)
+	if got := s.obeyBeside(&start); got != "" {
+		t.Errorf("during the start: %s", got)
 	}
 }

@@ -29,9 +29,9 @@ func (p peerStops) findHeld(pending []*pendingInstance, postponed map[string]boo
 		return nil
 	}
 	isRecovery := p.findRecoveries()
-	clones, held := map[string]bool{}, map[string]bool{}
+	clones, held, sources := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	for _, a := range plan.Actions {
-		if !isStop(a) || isRecovery(a) || p.startedWhileLeaving(a) {
+		if !isStop(a) || isRecovery(a) || isInstance(a) && p.startedWhileLeaving(a) {
 			continue
 		}
 		id := primitiveID(a.Rsc.ID)
@@ -41,15 +41,17 @@ func (p peerStops) findHeld(pending []*pendingInstance, postponed map[string]boo
 		if slices.ContainsFunc(pending, needsIt) {
 			clones[id] = true
 		} else if postponed[id] {
-			held[id] = true
+			held[id], sources[a.Node] = true, true
 		}
 	}
 	if len(clones)+len(held) == 0 {
 		return nil
 	}
-	isUrgent := p.findUrgency(pending, plan, isRecovery)
-	needed := findNeededStops(plan, func(a *graph.Action) bool { return isUrgent(a, "") })
+	outweighsOutage := p.findUrgency(pending, plan, withoutDistantInstances(isRecovery, sources))
+	needed := findNeededStops(plan, func(a *graph.Action) bool { return outweighsOutage(a, "") })
 	maps.DeleteFunc(held, func(id string, _ bool) bool { return needed[id] })
+	isUrgent := p.findUrgency(pending, plan, isRecovery)
+	needed = findNeededStops(plan, func(a *graph.Action) bool { return isUrgent(a, "") })
 	for id := range clones {
 		if !needed[id] || !findNeededStops(plan, func(a *graph.Action) bool { return isUrgent(a, id) })[id] {
 			held[id] = true
@@ -57,6 +59,14 @@ func (p peerStops) findHeld(pending []*pendingInstance, postponed map[string]boo
 	}
 	return held
 }
+
+// withoutDistantInstances narrows a test for recoveries to those that justify the outage of a healthy resource
+// on the given nodes. The restart of a clone instance on another node does not.
+func withoutDistantInstances(isRecovery func(*graph.Action) bool, nodes map[string]bool) func(*graph.Action) bool {
+	return func(a *graph.Action) bool { return isRecovery(a) && (nodes[a.Node] || !isInstance(a)) }
+}
+
+func isInstance(a *graph.Action) bool { return a.Attr("CRM_meta_clone") != "" }
 
 // findUrgency returns a test for the actions of a failover or a recovery, and for those that release what
 // another site may take over. The recovery of one clone can be left out, so that its healthy instances stay.
@@ -78,7 +88,7 @@ func (p peerStops) findUrgency(pending []*pendingInstance, plan *graph.Graph,
 		case "stop", "demote":
 			return lacksTicket(id) || isRecovery(a) && id != except
 		case "start": // one more clone instance is not worth the last peer of those that start
-			return a.Attr("CRM_meta_clone") == ""
+			return !isInstance(a)
 		case "monitor", "notify", "migrate_to", "migrate_from":
 			return false
 		}
