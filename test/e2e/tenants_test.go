@@ -246,19 +246,24 @@ func (c *tenantCloud) measureGap(t *testing.T, to tenant, begin time.Time) (gap 
 		stamp, rest, _ := strings.Cut(strings.TrimPrefix(line, "["), "]")
 		seconds, err := strconv.ParseFloat(stamp, 64)
 		if at := time.UnixMicro(int64(seconds * 1e6)); err == nil && strings.Contains(rest, "bytes from") && at.After(last) {
+			if at.Sub(last) > time.Second/2 && end.Sub(begin) > 2*trafficSpan { // awaitTraffic would repeat it
+				fmt.Printf("no reply from %s for %v after %s\n", to.name, at.Sub(last), last.Format(time.StampMilli))
+			}
 			gap, last = max(gap, at.Sub(last)), at
 		}
 	}
 	return max(gap, end.Sub(last))
 }
 
-// awaitTraffic waits until both streams have flowed for three seconds from now on.
+const trafficSpan = 3 * time.Second
+
+// awaitTraffic waits until both streams have flowed for trafficSpan from now on.
 func (c *tenantCloud) awaitTraffic(t *testing.T) {
 	t.Helper()
-	const span = 3 * time.Second
 	begin := time.Now()
 	c.poll(t, "tenant traffic", func() bool {
-		return time.Since(begin) > span && !slices.ContainsFunc(c.ports[1:], func(to tenant) bool { return c.measureGap(t, to, time.Now().Add(-span)) > time.Second })
+		hasGap := func(to tenant) bool { return c.measureGap(t, to, time.Now().Add(-trafficSpan)) > time.Second }
+		return time.Since(begin) > trafficSpan && !slices.ContainsFunc(c.ports[1:], hasGap)
 	})
 }
 
