@@ -4,7 +4,9 @@ package e2e
 
 import (
 	"fmt"
+	"os"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -135,13 +137,27 @@ func powerLosses() (out []trouble) {
 	return out
 }
 
+// findBroker returns RabbitMQ's process on a node. The command-line tools that monitors run have the same name.
+func (p *controlPlane) findBroker(t *testing.T, node string) int {
+	t.Helper()
+	for _, pid := range p.Processes(node, "beam.smp") {
+		args, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid))
+		if err == nil && strings.Contains(string(args), "\x00-s\x00rabbit\x00boot\x00") {
+			return pid
+		}
+	}
+	t.Fatalf("RabbitMQ does not run on %s", node)
+	return 0
+}
+
 // pause freezes a node for two seconds, and checks that nothing is fenced or restarted.
 func (p *controlPlane) pause(t *testing.T, node string, online []string) {
 	t.Helper()
 	keystone := p.findKeystoneProcess(t)
 	listProcesses := func() (pids []int) {
 		for _, n := range online {
-			for _, comm := range []string{"mariadbd", "beam.smp", "memcached", keystone, "glance-api"} {
+			pids = append(pids, p.findBroker(t, n))
+			for _, comm := range []string{"mariadbd", "memcached", keystone, "glance-api"} {
 				pids = append(pids, p.Processes(n, comm)...)
 			}
 		}
