@@ -8,6 +8,9 @@ router's traffic to that backup for several seconds. In Neutron 21, a backup sen
   node has its own priority. Routers do not preempt, so it only orders the takeover.
 - A starting agent turns IPv6 forwarding off, upon which a former primary sends MLD reports. Here an
   existing namespace keeps its setting.
+
+The agent also misses a takeover that happens while it stops or is down, and then never starts the
+router's metadata proxy and radvd. Here a starting agent repeats that step for its primary routers.
 """
 
 import glob
@@ -19,10 +22,23 @@ AGENT = "/usr/bin/neutron-l3-agent"
 PRIORITY = 50
 
 
+def is_primary(router: Any) -> bool:
+    from neutron.agent.linux import ip_lib
+
+    # The state file alone could be from before a reboot. It is read last, because the query lets other
+    # threads run, and a notification of a later change must not be overruled.
+    device = ip_lib.IPDevice(router.get_ha_device_name(), namespace=router.ha_namespace)
+    if router._get_primary_vip() not in [address["cidr"] for address in device.addr.list()]:
+        return False
+    with open(router.ha_state_path) as state:
+        return state.read() == "primary"
+
+
 def run_patched() -> None:
     # This import comes first, because it lets eventlet patch the standard library.
     from neutron.cmd.eventlet.agents.l3 import main
-    from neutron.agent.l3.ha_router import HaRouterNamespace
+    from neutron.agent.l3.agent import LOG, L3NATAgent
+    from neutron.agent.l3.ha_router import HaRouter, HaRouterNamespace
     from neutron.agent.linux import keepalived
 
     create = HaRouterNamespace.create
@@ -35,6 +51,18 @@ def run_patched() -> None:
         finally:
             self.use_ipv6 = use_ipv6
 
+    add_router = L3NATAgent._process_added_router
+
+    def add_router_resuming_primary(self: Any, description: Any) -> None:
+        add_router(self, description)
+        router = self.router_info[description["id"]]
+        try:
+            if isinstance(router, HaRouter) and router.ha_port and is_primary(router):
+                self.enqueue_state_change(description["id"], "primary")
+        except Exception:  # the router works without this step
+            LOG.exception("Cannot tell whether router %s is primary", description["id"])
+
+    L3NATAgent._process_added_router = add_router_resuming_primary
     HaRouterNamespace.create = create_keeping_forwarding
     keepalived.HA_DEFAULT_PRIORITY = PRIORITY
     sys.exit(main())

@@ -231,6 +231,8 @@ func (c *tenantCloud) restartAgents(t *testing.T) {
 				t.Errorf("%s could take the router over without an L3 agent: %s", node, out)
 			}
 		}
+		// A router that takes over while its agent is stopping has no metadata proxy either.
+		c.sh(t, primary, "pkill -f '^[^ ]*haproxy .*ns-metadata-proxy/%s'", c.router)
 		c.command(t, append([]string{"resource", "start"}, neutronAgentClones()...)...)
 		c.awaitWhole(t)
 		// Neutron lists a primary whose agent it has found dead as standby, until the router's next update.
