@@ -22,16 +22,31 @@ AGENT = "/usr/bin/neutron-l3-agent"
 PRIORITY = 50
 
 
+def read_state(router: Any) -> str:
+    with open(router.ha_state_path) as state:
+        return state.read()
+
+
 def is_primary(router: Any) -> bool:
     from neutron.agent.linux import ip_lib
 
     # The state file alone could be from before a reboot. It is read last, because the query lets other
     # threads run, and a notification of a later change must not be overruled.
     device = ip_lib.IPDevice(router.get_ha_device_name(), namespace=router.ha_namespace)
-    if router._get_primary_vip() not in [address["cidr"] for address in device.addr.list()]:
-        return False
-    with open(router.ha_state_path) as state:
-        return state.read() == "primary"
+    addresses = [address["cidr"] for address in device.addr.list()]
+    return router._get_primary_vip() in addresses and read_state(router) == "primary"
+
+
+def resume_primary(agent: Any, router: Any) -> None:
+    # Enqueuing "primary" would open a window of 2 s in which the agent ignores a change to backup.
+    agent.state_change_notifier.queue_event((router.router_id, "primary"))
+    agent._configure_ipv6_params(router, "primary")
+    if agent.conf.enable_metadata_proxy:
+        agent._update_metadata_proxy(router, router.router_id, "primary")
+    agent._update_radvd_daemon(router, "primary")
+    # The cleanup after a change to backup may have run before these steps ended.
+    if read_state(router) == "backup":
+        agent.enqueue_state_change(router.router_id, "backup")
 
 
 def run_patched() -> None:
@@ -58,9 +73,9 @@ def run_patched() -> None:
         router = self.router_info[description["id"]]
         try:
             if isinstance(router, HaRouter) and router.ha_port and is_primary(router):
-                self.enqueue_state_change(description["id"], "primary")
+                resume_primary(self, router)
         except Exception:  # the router works without this step
-            LOG.exception("Cannot tell whether router %s is primary", description["id"])
+            LOG.exception("Cannot resume router %s as primary", description["id"])
 
     L3NATAgent._process_added_router = add_router_resuming_primary
     HaRouterNamespace.create = create_keeping_forwarding
