@@ -205,8 +205,10 @@ func (c *tenantCloud) awaitAgentsStopped(t *testing.T, nodes ...string) {
 func (c *tenantCloud) restartAgents(t *testing.T) {
 	primary := c.awaitPrimary(t, c.Nodes()...)
 	// A backup that has been primary keeps IPv6 forwarding on, and would send MLD reports if that changed.
+	// The exception is its gateway port, where Neutron turns forwarding off at the change to backup.
 	for _, node := range c.others(primary) {
-		c.sh(t, node, "ip netns exec qrouter-%s sysctl -qw net.ipv6.conf.all.forwarding=1", c.router)
+		c.sh(t, node, `ip netns exec qrouter-%s sh -ec 'cd /proc/sys/net/ipv6/conf
+echo 1 >all/forwarding; echo 0 | tee qg-*/forwarding'`, c.router)
 	}
 	c.awaitTraffic(t)
 	c.measureTraffic(t, "the agents restart, one node at a time", undisturbed, func() {
