@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -96,6 +97,10 @@ func TestRemote(t *testing.T) {
 	before := sleeps("node3")
 	if before == "" {
 		t.Fatal("the service does not run")
+	}
+	locked := r.exec("node3", "awk '/^VmLck/ { print $2 }' /proc/$(cat /run/executor.pid)/status")
+	if os.Geteuid() == 0 && locked == "0" { // an ordinary user may not lock that much
+		t.Error("the remote daemon is not locked in memory, so a slow disk could get its node fenced")
 	}
 
 	r.exec("node3", "kill -KILL $(cat /run/executor.pid)")

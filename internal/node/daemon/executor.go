@@ -122,9 +122,13 @@ func RunRemote(ctx context.Context, cfg RemoteConfig) error {
 }
 
 // raisePriority gives a daemon that feeds a watchdog the default priority of a cluster node, so that
-// load does not reset a healthy host. It returns the check for new threads, or nil.
+// load does not reset a healthy host. Any other daemon is only locked in memory: its node is fenced
+// if it waits too long for a page from the disk. It returns the check for new threads, or nil.
 func (cfg RemoteConfig) raisePriority() func() {
 	if cfg.Watchdog == "" {
+		if err := linux.Hasten(false, ""); err != nil {
+			cfg.Log.Warn("swapping can delay this daemon", "error", err)
+		}
 		return nil
 	}
 	return background.NewRunner(cfg.Log).RaisePriority(&conf.Config{})
