@@ -233,6 +233,8 @@ func TestDRBDRabbitMQ(t *testing.T) {
 		return place(s, "p_rabbitmq")
 	}
 	first := broker("")
+	// RabbitMQ does not flush the tables that its first start creates. The queue and messages come later.
+	g.does(t, first, "sync")
 	const client = `/usr/bin/python3 -c 'import pika; c = pika.BlockingConnection(pika.ConnectionParameters("localhost", socket_timeout=300, stack_timeout=300)).channel(); %s'`
 	g.does(t, first, fmt.Sprintf(client, `c.confirm_delivery(); c.queue_declare("orders", durable=True)
 for n in range(20): c.basic_publish("", "orders", str(n), pika.BasicProperties(delivery_mode=2))`))
