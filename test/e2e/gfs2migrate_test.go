@@ -100,6 +100,8 @@ func TestGFS2Upgrade(t *testing.T) {
 	}
 	g.finish(t, "node1")
 
+	// The playground masks modprobe@ to boot faster, but dlm.service needs it for configfs.
+	g.does(t, "node1", "systemctl unmask modprobe@.service")
 	// The distribution's unit starts without Corosync, and stops before the daemon.
 	g.does(t, "node1", "mainstay resource stop locking-clone; crm_resource --wait; systemctl start dlm; dlm_tool status; systemctl stop mainstay; ! pgrep -x 'dlm_controld|corosync'")
 	g.checkFencings(t)
