@@ -99,7 +99,9 @@ func TestRemote(t *testing.T) {
 		t.Fatal("the service does not run")
 	}
 	locked := r.exec("node3", "awk '/^VmLck/ { print $2 }' /proc/$(cat /run/executor.pid)/status")
-	if os.Geteuid() == 0 && locked == "0" { // an ordinary user may not lock that much
+	if os.Geteuid() != 0 {
+		t.Log("the memory lock is not checked, because an ordinary user may not lock that much")
+	} else if locked == "0" {
 		t.Error("the remote daemon is not locked in memory, so a slow disk could get its node fenced")
 	}
 
