@@ -98,7 +98,11 @@ func TestPreparationsAreUndoneAfterAnyInterruption(t *testing.T) {
 	m := newApplicationModel(t)
 	m.start(one)
 	m.finish(func(int, *Record) { rounds++ })
-	for at := range rounds {
+	stride := 1
+	if testing.Short() {
+		stride = 5
+	}
+	for at := 0; at < rounds; at += stride {
 		for _, victim := range []string{"", "n1", "n2"} {
 			m := newApplicationModel(t)
 			m.quick = true

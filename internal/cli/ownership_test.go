@@ -209,7 +209,9 @@ func newConfigHistory(t *testing.T, seed uint64) *configHistory {
 // The files saved with --exact are what release 0.1.0 saved.
 func FuzzSavedConfigurations(f *testing.F) {
 	for seed := range uint64(30) {
-		f.Add(seed)
+		if seed < 3 || !testing.Short() {
+			f.Add(seed)
+		}
 	}
 	f.Fuzz(func(t *testing.T, seed uint64) {
 		h := newConfigHistory(t, seed)

@@ -86,6 +86,9 @@ func TestCrashLoopAfterRebootEndsWithPowerOff(t *testing.T) {
 }
 
 func TestCrashLoopOfSeveralDaemonsFencesNone(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too slow for -short")
+	}
 	for name, crashes := range map[string]func(c loopCluster, m *Machine, age time.Duration) bool{
 		"in operations": func(_ loopCluster, m *Machine, _ time.Duration) bool { return len(m.running) > 0 },
 		"as the DC": func(c loopCluster, m *Machine, age time.Duration) bool {

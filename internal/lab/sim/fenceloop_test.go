@@ -43,6 +43,9 @@ func eachLoopCluster(t *testing.T, test func(c loopCluster, bad, good *Machine))
 	for i := range 2 {
 		nodes, bad := 2+i, i
 		t.Run(fmt.Sprintf("n%d of %d", bad+1, nodes), func(t *testing.T) {
+			if testing.Short() && nodes > 2 {
+				t.Skip("too slow for -short")
+			}
 			c := startLoopCluster(t, uint64(i), Options{Nodes: nodes})
 			test(c, c.Machines[bad], c.Machines[1-bad])
 		})

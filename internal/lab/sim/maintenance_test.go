@@ -20,6 +20,8 @@ func TestSimMaintenance(t *testing.T) {
 	first, count := *from, *overlaps
 	if *seed != 0 {
 		first, count = *seed, 1
+	} else if testing.Short() {
+		count = seedCount()
 	}
 	outcomes := map[string]int{}
 	for n := first; n < first+count; n++ {

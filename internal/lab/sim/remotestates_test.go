@@ -76,7 +76,11 @@ func remoteStateCases() []stateCase {
 
 func TestRemoteStates(t *testing.T) {
 	for _, c := range remoteStateCases() {
-		for _, script := range expandAlternatives("pair|three " + c.setup + "; " + c.steps) {
+		scripts := expandAlternatives("pair|three " + c.setup + "; " + c.steps)
+		if testing.Short() {
+			scripts = scripts[:1]
+		}
+		for _, script := range scripts {
 			t.Run(script, func(t *testing.T) {
 				steps := strings.Split(script, "; ")
 				r := newStateRig(t, strings.Fields(steps[0]))
