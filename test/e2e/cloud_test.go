@@ -61,14 +61,18 @@ func openCloud(t *testing.T, o playground.Options) *rig {
 	return &rig{Room: openIn(t, *dir+"-"+strings.ToLower(t.Name()), o), ctx: t.Context()}
 }
 
+// fullCloudStep is the shortest interval between a client's requests in a cloud with all services,
+// whose three controllers leave little CPU for clients.
+const fullCloudStep = 500 * time.Millisecond
+
 // raise brings the control plane up and starts its clients.
 func raise(t *testing.T, o playground.Options) *controlPlane {
 	t.Helper()
 	g := openCloud(t, o)
 	p := &controlPlane{rig: g, cloud: g.Cloud(), images: map[string][]byte{}}
 	step := *askStep
-	if o.Full { // three controllers with all services leave little CPU for clients
-		step = max(step, 500*time.Millisecond)
+	if o.Full {
+		step = max(step, fullCloudStep)
 	}
 	var err error
 	if p.token, err = p.cloud.Token(g.ctx); err != nil {

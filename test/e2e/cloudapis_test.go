@@ -5,7 +5,6 @@ package e2e
 import (
 	"context"
 	"testing"
-	"time"
 
 	"mainstay/internal/lab/playground"
 )
@@ -14,12 +13,13 @@ import (
 func TestCloudAPIs(t *testing.T) {
 	p := raise(t, playground.Options{Full: true, TLS: "public"})
 	p.apis = map[string]*playground.Asker{}
+	step := max(*askStep, fullCloudStep)
 	for _, api := range []struct {
 		name string
 		port uint16
 		path string
 	}{{"placement", 8778, "/resource_providers"}, {"neutron", 9696, "/v2.0/networks"}, {"nova", 8774, "/v2.1/servers"}, {"cinder", 8776, "/v3/volumes"}} {
-		p.apis[api.name] = playground.StartAsker(500*time.Millisecond, func(ctx context.Context) error {
+		p.apis[api.name] = playground.StartAsker(step, func(ctx context.Context) error {
 			return p.cloud.Get(ctx, api.port, api.path, p.token)
 		})
 		t.Cleanup(p.apis[api.name].Stop)
