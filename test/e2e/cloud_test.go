@@ -264,6 +264,9 @@ func (p *controlPlane) measure(t *testing.T, x trouble) {
 	for _, name := range slices.Sorted(maps.Keys(p.apis)) {
 		s := p.apis[name].Since(begin)
 		fmt.Printf("    %-12s %7.2f s %5d failed\n", name, s.Wait.Seconds(), s.Failed)
+		if s.Failed > 0 {
+			fmt.Printf("    last error: %v\n", s.Last)
+		}
 	}
 	if p.lossless && tokens.Failed+lists.Failed > 0 {
 		t.Errorf("%d requests failed: %v, %v", tokens.Failed+lists.Failed, tokens.Last, lists.Last)
