@@ -29,23 +29,42 @@ type instance struct {
 	changed int64  // when its last operation ended, in Unix seconds
 }
 
-// listInstances returns at least one instance of a primitive for each node that is present.
-func listInstances(root *cib.Elem, r *resolve.Resource) (all instances) {
+// listInstances returns, for each of the primitives, at least one instance on each node that is present.
+// It reads the status section only once, because it runs in the event loop before every transition.
+func listInstances(root *cib.Elem, primitives ...*resolve.Resource) map[*resolve.Resource]instances {
+	if len(primitives) == 0 {
+		return nil
+	}
+	all := make(map[*resolve.Resource]instances, len(primitives))
+	histories := make(map[string][]*cib.Elem, len(primitives))
 	for node := range root.Child("status").Named("node_state") {
 		if evidence.IsAbsent(root, node) {
 			continue
 		}
-		before := len(all)
+		for _, r := range primitives {
+			histories[r.ID] = nil
+		}
 		for _, history := range node.Path("lrm", "lrm_resources").Kids() {
-			if id, _, _ := strings.Cut(history.ID(), ":"); id == r.ID {
-				all = append(all, readInstance(r, node.Get("uname"), history, readScore(root, node, history.ID())))
+			id, _, _ := strings.Cut(history.ID(), ":")
+			if found, wanted := histories[id]; wanted {
+				histories[id] = append(found, history)
 			}
 		}
-		if len(all) == before {
-			all = append(all, instance{node: node.Get("uname"), score: readScore(root, node, r.ID)})
+		for _, r := range primitives {
+			all[r] = append(all[r], readInstances(root, node, r, histories[r.ID])...)
 		}
 	}
 	return all
+}
+
+func readInstances(root, node *cib.Elem, r *resolve.Resource, histories []*cib.Elem) (found instances) {
+	if len(histories) == 0 {
+		return instances{{node: node.Get("uname"), score: readScore(root, node, r.ID)}}
+	}
+	for _, history := range histories {
+		found = append(found, readInstance(r, node.Get("uname"), history, readScore(root, node, history.ID())))
+	}
+	return found
 }
 
 func readInstance(r *resolve.Resource, node string, history *cib.Elem, score string) instance {

@@ -25,12 +25,16 @@ func ListBans(root *cib.Elem) (bans []*cib.Elem) {
 	if !slices.ContainsFunc(root.Path("configuration", "resources").Kids(), hasInstances) {
 		return nil
 	}
+	var promotable []*resolve.Resource
 	for _, r := range resolve.AsWritten(root).Resources() {
-		top, limit := findPromotedMax(r)
-		if limit == 0 {
-			continue
+		if _, limit := findPromotedMax(r); limit != 0 {
+			promotable = append(promotable, r)
 		}
-		all := listInstances(root, r)
+	}
+	byPrimitive := listInstances(root, promotable...)
+	for _, r := range promotable {
+		top, limit := findPromotedMax(r)
+		all := byPrimitive[r]
 		for _, x := range all {
 			if !all.isFormerPrimary(x, r, limit) {
 				continue
@@ -48,7 +52,7 @@ func ListBans(root *cib.Elem) (bans []*cib.Elem) {
 // IsElsewhere reports whether confirmed primaries on other nodes fill promoted-max at a Unix time.
 func IsElsewhere(root *cib.Elem, r *resolve.Resource, node string, now int64) bool {
 	_, limit := findPromotedMax(r)
-	return limit > 0 && listInstances(root, r).countConfirmed(node, now) >= limit
+	return limit > 0 && listInstances(root, r)[r].countConfirmed(node, now) >= limit
 }
 
 // findPromotedMax returns the clone or bundle of a primitive. The limit is 0 unless that is promotable.
