@@ -75,6 +75,19 @@ func (g *rig) awaitReplicas(t *testing.T, count int) (primary string, replicas [
 	return primary, replicas
 }
 
+// replacePrimary cuts the power of the primary and returns its successor. Until the survivors notice
+// the cut, their status can show the old primary and one replica, if the other has a pending monitor.
+func (g *rig) replacePrimary(t *testing.T, old string) string {
+	t.Helper()
+	g.cutPower(t, old)
+	g.cluster(t, replicaLimit, "a primary other than "+old, func(s *ops.Status) bool {
+		promoted := in(s, "db", status.Promoted)
+		return len(promoted) == 1 && promoted[0] != old
+	})
+	primary, _ := g.awaitReplicas(t, 1)
+	return primary
+}
+
 func (g *rig) awaitAttribute(t *testing.T, node, name, value string) {
 	t.Helper()
 	g.says(t, replicaLimit, node, value, `attrd_updater -Q -n %s 2>/dev/null | sed 's/.*value="\(.*\)"/\1/'`, name)
@@ -144,8 +157,7 @@ func TestFuelReplication(t *testing.T) {
 	sql(behind, "stop slave io_thread")
 	sql(first, "insert into line values (1)")
 	has("1", ahead)
-	g.cutPower(t, first)
-	if primary, _ := g.awaitReplicas(t, 1); primary != behind {
+	if primary := g.replacePrimary(t, first); primary != behind {
 		t.Fatalf("%s was promoted, not %s", primary, behind)
 	}
 	sql(behind, "insert into line values (2)")
@@ -158,8 +170,7 @@ func TestFuelReplication(t *testing.T) {
 		sql(n, "stop slave io_thread")
 	}
 	sql(old, "insert into line values (3)")
-	g.cutPower(t, old)
-	primary, _ := g.awaitReplicas(t, 1)
+	primary := g.replacePrimary(t, old)
 	sql(primary, "insert into line values (4); insert into line values (5)")
 	g.restorePower(t, old)
 	g.awaitFailure(t, old, "but another one was promoted at")
