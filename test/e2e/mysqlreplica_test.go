@@ -80,10 +80,7 @@ func (g *rig) awaitReplicas(t *testing.T, count int) (primary string, replicas [
 func (g *rig) replacePrimary(t *testing.T, old string) string {
 	t.Helper()
 	g.cutPower(t, old)
-	g.cluster(t, replicaLimit, "a primary other than "+old, func(s *ops.Status) bool {
-		promoted := in(s, "db", status.Promoted)
-		return len(promoted) == 1 && promoted[0] != old
-	})
+	failover{address: "db-ip", limit: replicaLimit, pace: 200 * time.Millisecond}.awaitOwner(t, g, old)
 	primary, _ := g.awaitReplicas(t, 1)
 	return primary
 }
