@@ -321,6 +321,9 @@ func (e *Engine) tick() {
 	e.apply(e.orders.Tick(e.now.Mono))
 	e.published.outdated = e.alarms.expire(e.now.Mono) || e.published.outdated
 	e.retryWrites()
+	if e.selfFence.ResetsUnlessItWins(e.facts()) {
+		e.replica.ProlongRace(e.now.Mono)
+	}
 	e.replicaOut(e.replica.Expire(e.now.Mono))
 }
 

@@ -158,12 +158,13 @@ func absences(list []peers.Absence) (out []Absence) {
 
 // excuseMonitors tells the executor if an agent is waiting for a suspect member, or for a fencing race.
 func (e *Engine) excuseMonitors() {
-	limit := e.StallTolerance()
-	if e.cfg.Conf.Quorum.TwoNode {
-		limit += replica.RaceLimit
-	}
 	agentWaits := anyClient(e.clients, func(c waitingClient) bool { return c.agentEdit })
-	if agentWaits && (len(e.peers.Suspects(e.view)) > 0 || e.replica.IsRacing()) {
-		e.lrmIn(lrm.Stalled{Tolerance: limit})
+	if !agentWaits || len(e.peers.Suspects(e.view)) == 0 && !e.replica.IsRacing() {
+		return
 	}
+	limit := e.StallTolerance()
+	if e.cfg.Conf.Quorum.TwoNode { // with a watchdog, the race lasts until the reset
+		limit += max(replica.RaceLimit, e.Watchdog(e.now.Mono).Timeout)
+	}
+	e.lrmIn(lrm.Stalled{Tolerance: limit})
 }

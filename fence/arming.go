@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"mainstay/member"
 )
 
 // Fencing by watchdog or SBD only waits: nothing confirms that the target went down. The wait
@@ -41,6 +43,19 @@ func (s Setup) NeedsWatchdog(node string) bool {
 	}
 	p := planner{setup: &s, req: &Request{Target: node}, target: s.node(node)}
 	return !limited || slices.ContainsFunc(p.topology(), func(l Level) bool { return slices.Contains(l.Devices, watchdogDevice) })
+}
+
+// PrefersDevice reports whether a member would try a device that can fence the running target, before
+// it waits for the target's watchdog.
+func (s Setup) PrefersDevice(by member.NodeID, target string) bool {
+	s.source = nil
+	unusable := func(x step) bool { return len(x.run) == 0 || x.device.isOneOf("kdump") }
+	for _, level := range (&Machine{setup: s}).plan(&Request{Target: target, Action: "off"}, []member.NodeID{by}) {
+		if !slices.ContainsFunc(level, unusable) {
+			return !slices.ContainsFunc(level, func(x step) bool { return x.watchdog })
+		}
+	}
+	return false
 }
 
 // extension is how much longer than its limit a step has to wait for the target's watchdog.

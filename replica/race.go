@@ -38,6 +38,14 @@ func (r *Replica) awaitsRace(w wait) bool {
 // Wake returns when Expire is due, or 0.
 func (r *Replica) Wake() time.Duration { return r.raceEnds }
 
+// ProlongRace holds the responses for another RaceLimit if they are due. It is for a node that its watchdog
+// will reset unless the race ends: the peer then takes over without the changes.
+func (r *Replica) ProlongRace(now time.Duration) {
+	if r.raceEnds != 0 && now >= r.raceEnds {
+		r.raceEnds = now + RaceLimit
+	}
+}
+
 // Expire releases the responses that have waited for RaceLimit.
 func (r *Replica) Expire(now time.Duration) []Effect {
 	if r.raceEnds == 0 || now < r.raceEnds {

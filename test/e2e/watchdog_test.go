@@ -114,6 +114,39 @@ func TestWatchdogQuorum(t *testing.T) {
 	l.bitten(t)
 }
 
+// TestWatchdogPair: with a slow power device, one node of a pair survives a split, and then a hang.
+func TestWatchdogPair(t *testing.T) {
+	g := openMachines(t, playground.Options{Nodes: 2, Plain: true})
+	g.equip(t, "modprobe softdog", g.Nodes()...)
+	g.complete(t)
+	g.load(t, `primitive power stonith:fence_playground params pcmk_host_list="node1 node2"
+primitive work ocf:pacemaker:Dummy
+location work-first work 10: node2
+property stonith-watchdog-timeout=49s
+`)
+	outlives := func(survivor, loser string, deviceTime time.Duration, fault func()) {
+		g.reaches(t, "the service on "+loser, func(s *ops.Status) bool {
+			return allOnline(s) && calm(s) && place(s, "work") == loser
+		})
+		g.FailFencing(0, deviceTime)
+		lives, dies, cuts := g.lifeOf(t, survivor), g.lifeOf(t, loser), g.Cuts()
+		fault()
+		dies.succeeded(t)
+		g.during(t, spared, survivor+" outlives the race", lives.lasts)
+		if got := g.ListFencings()[cuts:]; len(got) != 1 || got[0].Node != loser {
+			t.Fatalf("the power was cut %v, want once for %s", got, loser)
+		}
+	}
+
+	outlives("node1", "node2", 8*time.Second, func() { g.isolate(t, "node2") })
+	if err := g.Heal(""); err != nil {
+		t.Fatal(err)
+	}
+	g.complete(t)
+	g.does(t, "node1", "mainstay crm configure location work-second work 20: node1")
+	outlives("node2", "node1", 30*time.Second, func() { g.does(t, "node1", "kill -STOP "+daemonPID) })
+}
+
 // TestWatchdogDisklessSbd: the settings of diskless SBD, with a timeout that differs by node, and
 // a node that has no watchdog and is not in the host list.
 func TestWatchdogDisklessSbd(t *testing.T) {

@@ -34,8 +34,8 @@
 // Each node reports by how much the others must extend their wait (fence.Arming.Extension). It
 // lengthens its timeout only after that report was delivered, and reports less only after it has
 // shortened the timeout. The others assume T even without a report. A longer extension, which
-// SBD_WATCHDOG_TIMEOUT can require, is used only after every member has confirmed that the report is
-// on its disk, in a membership that overlaps every later quorum.
+// SBD_WATCHDOG_TIMEOUT or the fencing race of a pair can require, is used only after every member has
+// confirmed that the report is on its disk, in a membership that overlaps every later quorum.
 package selffence
 
 import (
@@ -113,6 +113,7 @@ func New(cfg Config, f cluster.Facts, setup fence.Setup) *Machine {
 // fencer must use.
 func (m *Machine) Configure(f cluster.Facts, setup fence.Setup) (fence.Setup, effect.List) {
 	var out effect.List
+	neededReceipts := m.needsReceipts()
 	m.terms, m.reports.changed = readTerms(f, setup), true
 	if m.terms.raisedBy > 0 && m.terms.clusterWait != m.loggedWait {
 		out.Add(effect.NewLog(effect.Warning, fmt.Sprintf("stonith-watchdog-timeout of %v does not cover the token and consensus timeouts; waiting %v instead",
@@ -121,7 +122,7 @@ func (m *Machine) Configure(f cluster.Facts, setup fence.Setup) (fence.Setup, ef
 	m.loggedWait = m.terms.clusterWait
 	m.noExtensionSince = trackAbsence(m.noExtensionSince, f.Caps.WatchdogExtension, f.Now)
 	m.noReceiptsSince = trackAbsence(m.noReceiptsSince, f.Caps.WatchdogReceipts, f.Now)
-	if m.cfg.SBDTimeout > 0 {
+	if neededReceipts || m.needsReceipts() {
 		out.Add(m.UpdateReport(f)...)
 	}
 	setup.Watchdog += m.terms.raisedBy

@@ -24,6 +24,7 @@ type situation struct {
 	Stall                       float64 // of the excluded daemon, as a part of its device's timeout
 	Restart                     bool    // it is replaced just before the reset
 	Ending                      ending
+	Pair                        bool // two nodes with a power device, instead of three nodes
 
 	// The tolerance may change just before. The exclusion then follows after some steps.
 	NewTolerance time.Duration
@@ -61,20 +62,24 @@ func generate(seed uint64, version int) situation {
 		s.NewTolerance = []time.Duration{s.Tolerance, 0, between(time.Second, time.Minute, time.Millisecond)}[rng.IntN(3)]
 	}
 	s.Ending, s.OthersFollow, s.Steps, s.StallsAtOnce = ending(rng.IntN(3)), rng.IntN(2) == 0, rng.IntN(4), rng.IntN(2) == 0
+	s.Pair = rng.IntN(3) == 0
 	return s
 }
 
 // start returns the running cluster, or nil if it would refuse the settings.
 func (s situation) start(t *testing.T) *rig {
-	f := clustertest.Facts(3)
+	f, setup := clustertest.Facts(3), watchdogSetup(s.Wait)
+	if s.Pair {
+		f, setup = pairWithDevice(s.Wait, "n1 n2")
+	}
 	f.Caps, f.Tolerance = protocol.For(s.Version, s.Provider), s.Tolerance
 	f.Conf.Totem.Token, f.Conf.Totem.Consensus, f.Conf.Watchdog.Timeout = s.Token, s.Consensus, s.Configured
-	cfg, setup := Config{HasWatchdog: true, SBDTimeout: s.SBDTimeout}, watchdogSetup(s.Wait)
+	cfg := Config{HasWatchdog: true, SBDTimeout: s.SBDTimeout}
 	if setup.WatchdogAuto = s.Automatic; New(cfg, f, fence.Setup{}).CheckChange(f, setup) != nil {
 		return nil
 	}
 	r := newRig(t, cfg, f, setup)
-	r.nodes[0].deviceMax, r.nodes[2].diskFails = s.DeviceMax, s.NoReceipt
+	r.nodes[0].deviceMax, r.nodes[len(r.nodes)-1].diskFails = s.DeviceMax, s.NoReceipt
 	r.join()
 	return r
 }

@@ -66,12 +66,12 @@ func (m *Machine) UpdateReport(f cluster.Facts) effect.List { return m.report(f,
 func (m *Machine) report(f cluster.Facts, next fence.Arming) effect.List {
 	next.Extension = 0
 	if m.terms.fenceWait > 0 { // it covers both the extension in use and the one that is wanted
-		next.Extension = max(f.Tolerance, waitFor(f, m.armed.Extension), m.sbdWait(f))
+		next.Extension = max(f.Tolerance, waitFor(f, max(m.armed.Extension, m.raceExtension(f))), m.sbdWait(f))
 	}
 	if next.Extension != m.reports.own.Extension {
 		m.confirmation.supersede(next.Extension)
 	}
-	if next.Confirm = 0; m.cfg.SBDTimeout > 0 && next.Extension > f.Tolerance {
+	if next.Confirm = 0; m.needsReceipts() && next.Extension > f.Tolerance {
 		next.Confirm = m.confirmation.changes + 1
 	}
 	if next == m.reports.own {

@@ -31,9 +31,16 @@ func (c *confirmation) supersede(extension time.Duration) {
 	c.extension = min(c.extension, extension)
 }
 
-// obeysSBDTimeout is false if watchdog_timeout overrides it, or a member could not confirm it.
+// needsReceipts reports whether this node asks for an extension beyond the stall tolerance.
+func (m *Machine) needsReceipts() bool { return m.cfg.SBDTimeout > 0 || m.terms.raceTime > 0 }
+
+// mayExtend is false if watchdog_timeout overrides such an extension, or a member could not confirm it.
+func (m *Machine) mayExtend(f cluster.Facts) bool {
+	return m.terms.fenceWait > 0 && m.noReceiptsSince == 0 && f.Conf.Watchdog.Timeout == 0
+}
+
 func (m *Machine) obeysSBDTimeout(f cluster.Facts) bool {
-	return m.cfg.SBDTimeout > 0 && m.terms.fenceWait > 0 && m.noReceiptsSince == 0 && f.Conf.Watchdog.Timeout == 0
+	return m.cfg.SBDTimeout > 0 && m.mayExtend(f)
 }
 
 // sbdExtension is the extension with which the device's timeout reaches SBD_WATCHDOG_TIMEOUT.
@@ -54,12 +61,14 @@ func (m *Machine) sbdWait(f cluster.Facts) time.Duration {
 	return wait
 }
 
-// confirmedExtension is sbdExtension once it is safe to use, and 0 before.
-func (m *Machine) confirmedExtension(f cluster.Facts) time.Duration {
-	if x := m.sbdExtension(f); waitFor(f, x) <= m.confirmation.extension {
-		return x
+// confirmedExtension is the longer of sbdExtension and raceExtension, as far as each is safe to use.
+func (m *Machine) confirmedExtension(f cluster.Facts) (longest time.Duration) {
+	for _, x := range [...]time.Duration{m.sbdExtension(f), m.raceExtension(f)} {
+		if waitFor(f, x) <= m.confirmation.extension {
+			longest = max(longest, x)
+		}
 	}
-	return 0
+	return longest
 }
 
 // Stored takes the result of an awaited effect.StoreReports, and sends the receipts.
@@ -67,7 +76,8 @@ func (m *Machine) Stored(err error) effect.List {
 	receipts := m.confirmation.storing
 	m.confirmation.storing, m.reports.changed = nil, true
 	if err != nil {
-		return effect.List{effect.NewLog(effect.Warning, "cannot store the watchdog reports; nodes keep a watchdog timeout shorter than SBD_WATCHDOG_TIMEOUT",
+		return effect.List{effect.NewLog(effect.Warning,
+			"cannot store the watchdog reports; nodes cannot lengthen their watchdog timeouts",
 			"event", "watchdog", "error", err)}
 	}
 	return effect.List{effect.Multicast{Message: message.Message{Receipts: receipts, Remember: &fence.Remember{}}}}

@@ -19,6 +19,7 @@ type terms struct {
 	clusterWait time.Duration // W in effect; 0: no watchdog fencing
 	fenceWait   time.Duration // W, or 0 if the others do not rely on a reset of this node
 	raisedBy    time.Duration // by which W exceeds the configured value
+	raceTime    time.Duration // see readRaceTime
 	automatic   bool          // the configured value is negative
 }
 
@@ -38,7 +39,7 @@ func readTerms(f cluster.Facts, s fence.Setup) terms {
 	}
 	t.clusterWait = s.Watchdog + t.raisedBy
 	if self, _ := f.Conf.Node(f.Self); s.NeedsWatchdog(self.Name) {
-		t.fenceWait = t.clusterWait
+		t.fenceWait, t.raceTime = t.clusterWait, readRaceTime(f, s)
 	}
 	return t
 }
@@ -93,14 +94,6 @@ func (m *Machine) checkWait(f cluster.Facts, wait time.Duration) error {
 	}
 	_, err := deviceTimeout(f, wait)
 	return err
-}
-
-// LimitRaceDelay shortens the delay of a two-node fencing race, during which the watchdog is not fed.
-func (m *Machine) LimitRaceDelay(f cluster.Facts, delay time.Duration) time.Duration {
-	if m.terms.fenceWait == 0 {
-		return delay
-	}
-	return min(delay, baseTimeout(f, m.terms.fenceWait)/3)
 }
 
 // UpdateProperty has the DC keep the cluster property have-watchdog current.
