@@ -144,7 +144,7 @@ property stonith-watchdog-timeout=49s
 	}
 	g.complete(t)
 	g.does(t, "node1", "mainstay crm configure location work-second work 20: node1")
-	outlives("node2", "node1", 30*time.Second, func() { g.does(t, "node1", "kill -STOP "+daemonPID) })
+	outlives("node2", "node1", 25*time.Second, func() { g.does(t, "node1", "kill -STOP "+daemonPID) })
 }
 
 // TestWatchdogDisklessSbd: the settings of diskless SBD, with a timeout that differs by node, and
