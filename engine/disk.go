@@ -43,7 +43,7 @@ func (e *Engine) written(in Written) {
 	case ofQuorum:
 		e.apply(e.shutdown.QuorumWritten(e.facts(), in.Err))
 	case ofArming:
-		e.apply(e.selfFence.Stored(in.Err))
+		e.apply(e.selfFence.Stored(e.facts(), in.Err))
 	case ofReplica:
 		if in.Err != nil {
 			e.writeFailed(in.Err)

@@ -47,7 +47,9 @@ func (e *Engine) startFencing() {
 	cfg := &e.cfg
 	e.fence = fence.New(fence.Config{Self: cfg.Self, Rand: cfg.Rand, DiskTime: cfg.DiskTime, Metadata: e.lrm.Metadata, FencingLikely: e.FencingLikely,
 		Arming:    func(node string) fence.Arming { return e.selfFence.ArmingOf(e.facts(), node) },
-		StartedOn: func(device string) []member.NodeID { return fence.StartedOn(e.replica.Root(), device) }})
+		StartedOn: func(device string) []member.NodeID { return fence.StartedOn(e.replica.Root(), device) },
+
+		CheckWatchdogWait: func(node string) error { return e.selfFence.CheckWaitFor(e.facts(), node) }})
 	e.fence.Step(e.now.Mono, fencing.Completed(cfg.Fencing.Events, cfg.Fencing.Cleared))
 	e.fencing = fencing.New(fencing.Config{Fencer: e.fence, UUID: cfg.UUID, Started: e.now.Wall, Volatile: cfg.Forgetful})
 }

@@ -164,7 +164,7 @@ func (e *Engine) excuseMonitors() {
 	}
 	limit := e.StallTolerance()
 	if e.cfg.Conf.Quorum.TwoNode { // with a watchdog, the race lasts until the reset
-		limit += max(replica.RaceLimit, e.Watchdog(e.now.Mono).Timeout)
+		limit += max(replica.RaceLimit, e.selfFence.LongestRace())
 	}
 	e.lrmIn(lrm.Stalled{Tolerance: limit})
 }

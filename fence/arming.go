@@ -68,6 +68,11 @@ func (m *Machine) extension(s step, target string) time.Duration {
 
 // unarmed says why a step would not fence a node, or "".
 func (m *Machine) unarmed(s step, target string) string {
+	if s.watchdog && cutsOff(s.action) && m.cfg.CheckWatchdogWait != nil {
+		if err := m.cfg.CheckWatchdogWait(target); err != nil {
+			return err.Error()
+		}
+	}
 	if m.cfg.Arming == nil || !cutsOff(s.action) {
 		return ""
 	}

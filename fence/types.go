@@ -27,6 +27,8 @@ type Config struct {
 	Metadata func(agent.Name) *agent.Metadata
 	// Arming returns a node's last report. It may be nil.
 	Arming func(node string) Arming
+	// CheckWatchdogWait returns the reason why this node must not wait for a node's watchdog. It may be nil.
+	CheckWatchdogWait func(node string) error
 	// StartedOn returns the members on which a device is started now. It may be nil.
 	StartedOn func(device string) []member.NodeID
 	// FencingLikely reports whether any partition may need the devices. It may be nil.

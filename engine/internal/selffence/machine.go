@@ -83,6 +83,8 @@ type Machine struct {
 	inheritedExpiry time.Duration // until when an abandoned watchdog may be kept from expiring
 	formingSince    time.Duration // 0 while the provider is operational
 	lease           lease
+	lastSafe        time.Duration // when mayFeed last held in this daemon; 0: never
+	change          waitChange
 
 	// When a member joined that lacks a capability; 0 while all have it.
 	noExtensionSince, noReceiptsSince time.Duration
@@ -96,6 +98,7 @@ type Machine struct {
 // assumes that the daemon does not start unless it can arm the watchdog that the setup requires.
 func New(cfg Config, f cluster.Facts, setup fence.Setup) *Machine {
 	m := &Machine{cfg: cfg, terms: readTerms(f, setup), mayRunResources: cfg.Abandoned, abandoned: cfg.Abandoned}
+	m.change.wait = m.terms.fenceWait
 	// An expiry within d may come from merely arming the device, which each daemon of a crash loop does.
 	if cfg.Expiry > f.Now+baseTimeout(f, m.terms.fenceWait) {
 		m.inheritedExpiry = cfg.Expiry
@@ -113,8 +116,9 @@ func New(cfg Config, f cluster.Facts, setup fence.Setup) *Machine {
 // fencer must use.
 func (m *Machine) Configure(f cluster.Facts, setup fence.Setup) (fence.Setup, effect.List) {
 	var out effect.List
-	neededReceipts := m.needsReceipts()
-	m.terms, m.reports.changed = readTerms(f, setup), true
+	neededReceipts, next := m.needsReceipts(), readTerms(f, setup)
+	next.fenceWait = m.admitWait(f, setup, next.fenceWait)
+	m.terms, m.reports.changed = next, true
 	if m.terms.raisedBy > 0 && m.terms.clusterWait != m.loggedWait {
 		out.Add(effect.NewLog(effect.Warning, fmt.Sprintf("stonith-watchdog-timeout of %v does not cover the token and consensus timeouts; waiting %v instead",
 			setup.Watchdog, m.terms.clusterWait), "event", "watchdog"))
@@ -143,12 +147,15 @@ func (m *Machine) Observe(f cluster.Facts, contact Contact) {
 	if m.abandoned && len(f.View.Members) > 1 { // this daemon's report may shorten the others' wait
 		m.inheritedExpiry = min(m.inheritedExpiry, f.Now+baseTimeout(f, m.terms.fenceWait))
 	}
-	if contact != nil && m.ResetsWithoutQuorum() && f.Votes.Quorate && !hasRival(f) {
+	if contact != nil && m.ResetsWithoutQuorum() && f.Votes.Quorate && !m.hasRival(f) {
 		m.lease.observe(f, contact)
 	}
-	if m.terms.fenceWait > 0 && f.Votes.Quorate && !hasRival(f) {
+	if m.terms.fenceWait > 0 && f.Votes.Quorate && !m.hasRival(f) {
 		m.mayRunResources = true
-		m.abandoned = m.abandoned && !m.mayFeed(f, f.Now)
+		if m.mayFeed(f, f.Now) {
+			m.abandoned, m.lastSafe = false, f.Now
+			m.adoptWait(f)
+		}
 	}
 }
 
@@ -157,6 +164,3 @@ func (m *Machine) InUse() bool { return m.terms.clusterWait > 0 }
 
 // ResetsWithoutQuorum reports whether the loss of quorum can reset this node.
 func (m *Machine) ResetsWithoutQuorum() bool { return m.terms.fenceWait > 0 || m.cfg.UsesDisks }
-
-// hasRival reports whether the other of two nodes, which has quorum too, is not known to be off.
-func hasRival(f cluster.Facts) bool { return f.Conf.Quorum.TwoNode && f.AnyLost() }

@@ -123,6 +123,11 @@ func (s situation) timeToReset(n *node, limit time.Duration) time.Duration {
 			verdict := s.Ending != keepsSearching && n.f.Now >= resumed+n.f.FormationTime()
 			n.f.Operational, n.f.Votes.Quorate, n.f.Votes.Pending = verdict, !verdict || s.Ending == awaitsQuorumDevice, verdict && s.Ending == awaitsQuorumDevice
 		}
+		// The node of a pair keeps its quorum, and goes on feeding for a while.
+		if s.Pair && s.Ending == losesQuorum && n.f.Now >= resumed+n.f.Tolerance+n.f.FormationTime() {
+			clustertest.Remove(&n.f, 2)
+			n.f.Operational, n.f.Votes.Quorate = true, true
+		}
 		n.observe(round)
 		if _, armed := n.arm(); armed || n.Watchdog(n.f, n.f.Now).Live {
 			fed = n.f.Now

@@ -66,7 +66,7 @@ func (m *Machine) UpdateReport(f cluster.Facts) effect.List { return m.report(f,
 func (m *Machine) report(f cluster.Facts, next fence.Arming) effect.List {
 	next.Extension = 0
 	if m.terms.fenceWait > 0 { // it covers both the extension in use and the one that is wanted
-		next.Extension = max(f.Tolerance, waitFor(f, max(m.armed.Extension, m.raceExtension(f))), m.sbdWait(f))
+		next.Extension = max(f.Tolerance, waitFor(f, m.armed.Extension), m.sbdWait(f)) + m.wantedRaceTime()
 	}
 	if next.Extension != m.reports.own.Extension {
 		m.confirmation.supersede(next.Extension)
@@ -146,14 +146,14 @@ func (m *Machine) Receive(f cluster.Facts, from member.NodeID, msg *message.Mess
 // Review updates the alarms and the stored reports if the reports or the setup have changed.
 func (m *Machine) Review(f cluster.Facts, fencer Fencer) (out effect.List) {
 	r, c := &m.reports, &m.confirmation
-	if !r.changed || !f.Synced {
+	if !r.changed && !c.isDue(f.Now) || !f.Synced {
 		return nil
 	}
 	r.changed, r.alarms = false, m.deriveAlarms(f, fencer)
 	out.Add(effect.PublishReports{Reports: maps.Clone(r.latest)})
 	sameArming := func(a, b message.ArmingRecord) bool { return a.Arming == b.Arming }
 	switch {
-	case c.owed != nil && c.storing == nil:
+	case c.isDue(f.Now):
 		c.owed, c.storing = nil, c.owed
 		out.Add(r.store(true))
 	case (r.stored != nil || fencer.UsesSelfFencing()) && !maps.EqualFunc(r.latest, r.stored, sameArming):

@@ -105,7 +105,7 @@ func (r *rig) apply(from *node, effects effect.List) {
 			if from.diskFails {
 				err = errors.New("no space left on device")
 			}
-			r.queue = append(r.queue, func() { r.apply(from, from.Stored(err)) })
+			r.queue = append(r.queue, func() { r.apply(from, from.Stored(from.f, err)) })
 		}
 	}
 }

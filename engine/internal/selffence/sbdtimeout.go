@@ -23,6 +23,14 @@ type confirmation struct {
 
 	owed    []message.ArmingReceipt // for reports that are not being stored yet
 	storing []message.ArmingReceipt // for those that are; nil: no write is in progress
+	retryAt time.Duration           // after a failed write; 0: at once
+}
+
+const storeRetryInterval = 30 * time.Second
+
+// isDue reports whether reports must be stored now for the receipts that are owed.
+func (c *confirmation) isDue(now time.Duration) bool {
+	return c.owed != nil && c.storing == nil && now >= c.retryAt
 }
 
 // supersede records that this node reports another extension.
@@ -34,13 +42,9 @@ func (c *confirmation) supersede(extension time.Duration) {
 // needsReceipts reports whether this node asks for an extension beyond the stall tolerance.
 func (m *Machine) needsReceipts() bool { return m.cfg.SBDTimeout > 0 || m.terms.raceTime > 0 }
 
-// mayExtend is false if watchdog_timeout overrides such an extension, or a member could not confirm it.
-func (m *Machine) mayExtend(f cluster.Facts) bool {
-	return m.terms.fenceWait > 0 && m.noReceiptsSince == 0 && f.Conf.Watchdog.Timeout == 0
-}
-
+// obeysSBDTimeout is false if watchdog_timeout overrides it, or a member could not confirm it.
 func (m *Machine) obeysSBDTimeout(f cluster.Facts) bool {
-	return m.cfg.SBDTimeout > 0 && m.mayExtend(f)
+	return m.cfg.SBDTimeout > 0 && m.terms.fenceWait > 0 && m.noReceiptsSince == 0 && f.Conf.Watchdog.Timeout == 0
 }
 
 // sbdExtension is the extension with which the device's timeout reaches SBD_WATCHDOG_TIMEOUT.
@@ -61,23 +65,23 @@ func (m *Machine) sbdWait(f cluster.Facts) time.Duration {
 	return wait
 }
 
-// confirmedExtension is the longer of sbdExtension and raceExtension, as far as each is safe to use.
-func (m *Machine) confirmedExtension(f cluster.Facts) (longest time.Duration) {
-	for _, x := range [...]time.Duration{m.sbdExtension(f), m.raceExtension(f)} {
-		if waitFor(f, x) <= m.confirmation.extension {
-			longest = max(longest, x)
-		}
+// confirmedExtension is sbdExtension once it is safe to use, and 0 before.
+func (m *Machine) confirmedExtension(f cluster.Facts) time.Duration {
+	if x := m.sbdExtension(f); waitFor(f, x) <= m.confirmation.extension {
+		return x
 	}
-	return longest
+	return 0
 }
 
 // Stored takes the result of an awaited effect.StoreReports, and sends the receipts.
-func (m *Machine) Stored(err error) effect.List {
-	receipts := m.confirmation.storing
-	m.confirmation.storing, m.reports.changed = nil, true
+func (m *Machine) Stored(f cluster.Facts, err error) effect.List {
+	c := &m.confirmation
+	receipts := c.storing
+	c.storing, m.reports.changed = nil, true
 	if err != nil {
+		c.owed, c.retryAt = append(receipts, c.owed...), f.Now+storeRetryInterval
 		return effect.List{effect.NewLog(effect.Warning,
-			"cannot store the watchdog reports; nodes cannot lengthen their watchdog timeouts",
+			"cannot store the watchdog reports; nodes cannot use SBD_WATCHDOG_TIMEOUT or outlast a slow fencing race",
 			"event", "watchdog", "error", err)}
 	}
 	return effect.List{effect.Multicast{Message: message.Message{Receipts: receipts, Remember: &fence.Remember{}}}}

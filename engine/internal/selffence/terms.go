@@ -67,6 +67,9 @@ var errNoWatchdog = errors.New("stonith-watchdog-timeout is set, but this node h
 
 var errDisks = errors.New("stonith-watchdog-timeout cannot be used with disk-based SBD (SBD_DEVICE), where disk access controls the watchdog; unset stonith-watchdog-timeout or set it to 0, and configure a stonith:fence_sbd or stonith:external/sbd fence device")
 
+var errAwaited = errors.New("cannot change watchdog fencing now, because a lost node may be waiting for " +
+	"this node's watchdog; restore the connection, or power that node off and run \"mainstay fence confirm\"")
+
 // Check returns the reason why this host cannot keep the promise on which the others rely, or nil.
 func (m *Machine) Check(f cluster.Facts) error { return m.checkWait(f, m.terms.fenceWait) }
 
@@ -77,8 +80,11 @@ func (m *Machine) CheckChange(f cluster.Facts, next fence.Setup) error {
 		_, err := deviceTimeout(f, next.Watchdog)
 		return fmt.Errorf("%w; raise it, or upgrade all nodes first", err)
 	}
-	if t.fenceWait == m.terms.fenceWait {
+	if t.fenceWait == m.change.wait {
 		return nil
+	}
+	if next.Enabled && m.terms.fenceWait > 0 && m.mayRunResources && (m.hasRival(f) || !f.Votes.Quorate) {
+		return errAwaited
 	}
 	return m.checkWait(f, t.fenceWait)
 }

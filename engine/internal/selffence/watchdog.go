@@ -49,7 +49,7 @@ func (m *Machine) Watchdog(f cluster.Facts, now time.Duration) Watchdog {
 			w.Timeout = max(w.Timeout, m.cfg.SBDTimeout)
 		}
 	}
-	w.Live = !relied || !m.mayRunResources || m.mayFeed(f, now)
+	w.Live = !relied || !m.mayRunResources || m.mayFeed(f, now) || m.mayFeedInRace(f, now)
 	if m.abandoned && !w.Live {
 		w.Inherited = now+w.Timeout <= m.inheritedExpiry
 		w.Overdue = now > max(m.cfg.AbandonedSince+w.Timeout, m.inheritedExpiry)
@@ -72,7 +72,7 @@ func (m *Machine) Extension(f cluster.Facts) time.Duration {
 
 // mayFeed reports whether the watchdog, if fed now, still resets this node before others take over.
 func (m *Machine) mayFeed(f cluster.Facts, now time.Duration) bool {
-	if hasRival(f) {
+	if m.hasRival(f) {
 		return false
 	}
 	if !f.Caps.Lease || f.Tolerance == 0 && m.armed.Extension == 0 {

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -69,16 +70,33 @@ func TestSimPairWithWatchdogsOutlastsAVerySlowDevice(t *testing.T) {
 	wantOnlySurvivor(t, c, "n2")
 }
 
-// A daemon that starts during the race has armed its watchdog only for the base timeout.
-func TestSimPairWithWatchdogsKeepsItsDelayAfterARestart(t *testing.T) {
+// Only a daemon that runs puts the reset off, so a service does not outlive its daemon for long.
+func TestSimPairWithWatchdogsResetsSoonWithoutDaemons(t *testing.T) {
 	c := pairWithWatchdogs(t, 1, 0)
-	c.Inject(Fault{Kind: DeviceSlow, Times: -1, By: 8 * time.Second})
-	c.Inject(Fault{Kind: LinkCut, Node: "n1", Link: AllLinks})
-	c.Run(c.Now + 7*time.Second)
+	c.Machine("n1").KillDaemon()
 	c.Machine("n2").KillDaemon()
-	c.Machine("n2").StartDaemon()
-	c.Run(c.Now + 100*time.Second)
-	wantOnlySurvivor(t, c, "n1")
+	if c.Run(c.Now + 12*time.Second); len(c.Agents.Owners("app")) > 0 {
+		t.Errorf("the service still runs:\n%s", c.Timeline())
+	}
+}
+
+// Each node waits for the other's watchdog as it was armed before the split.
+func TestSimPairWithWatchdogsResetsDespiteANewTimeout(t *testing.T) {
+	for _, value := range []string{"0", "20s", "600s"} {
+		for _, after := range []time.Duration{0, time.Second, 5 * time.Second, 9 * time.Second, time.Minute} {
+			c := pairWithWatchdogs(t, 1, 0)
+			c.Inject(Fault{Kind: DeviceFails, Times: -1})
+			c.Inject(Fault{Kind: LinkCut, Node: "n1", Link: AllLinks})
+			end := c.Now + 100*time.Second
+			c.Run(c.Now + after)
+			for _, m := range c.Machines {
+				c.Edit(m.Name, func(error) {}, propertyEdit("stonith-watchdog-timeout", value))
+			}
+			if c.Run(end); c.Machine("n1").powered || c.Machine("n2").powered || len(c.Broken()) > 0 {
+				t.Fatalf("%s after %v: a node outlived its watchdog: %v\n%s", value, after, c.Broken(), c.Timeline())
+			}
+		}
+	}
 }
 
 // The peer takes over after the node's reset, so it would lose whatever relied on an acknowledged change.
@@ -105,4 +123,107 @@ func TestSimPairWithoutAWorkingDeviceResets(t *testing.T) {
 	if c.Machine("n1").powered || c.Machine("n2").powered || len(c.Broken()) > 0 {
 		t.Errorf("a node outlived its watchdog: %v\n%s", c.Broken(), c.Timeline())
 	}
+}
+
+// Faults, restarts and changes of the timeout overlap with races, which the devices may or may not decide.
+func TestSimPairWithWatchdogsChaos(t *testing.T) {
+	eachSeed(t, func(t *testing.T, seed uint64) {
+		// With unequal timeouts, one node can outlive its wait for the other.
+		o := Options{Tolerance: time.Duration(seed%2) * 8 * time.Second, RebootTime: rebootTime}
+		c := disklessSBD(t, seed, o, "10s", device("switch", "n1 n2"), 0, time.Duration(seed/2%3)*30)
+		for range 8 {
+			m := c.Machines[c.rng.IntN(2)]
+			switch c.rng.IntN(7) {
+			case 0:
+				c.Inject(Fault{Kind: DeviceFails, Times: -1})
+				fallthrough
+			case 1, 2:
+				c.Inject(Fault{Kind: LinkCut, Node: m.Name, Link: AllLinks, OneWay: c.rng.IntN(3) == 0})
+			case 3:
+				c.Inject(Fault{Kind: Freeze, Node: m.Name})
+			case 4:
+				m.KillDaemon()
+				m.StartDaemon()
+			case 5:
+				c.Edit(m.Name, func(error) {}, propertyEdit("stonith-watchdog-timeout", fmt.Sprint(10+c.rng.IntN(60))))
+			case 6:
+				c.Mend()
+			}
+			c.Run(c.Now + time.Duration(c.rng.Int64N(int64(2*time.Minute)))>>c.rng.IntN(6))
+		}
+		c.Run(c.Now + 3*time.Minute)
+		c.afterwards(t)
+	})
+}
+
+// The peer still waits for the watchdog of a node whose new daemon has never seen it.
+func TestSimPairWithWatchdogsRestartsDuringASplit(t *testing.T) {
+	for _, restarted := range [][]string{{"n1"}, {"n1", "n2"}} {
+		c := disklessSBD(t, 1, Options{Tolerance: 8 * time.Second}, "10s", "", 0, 120)
+		c.Inject(Fault{Kind: LinkCut, Node: "n1", Link: AllLinks})
+		c.Run(c.Now + 2*time.Second)
+		for _, name := range restarted {
+			c.Machine(name).KillDaemon()
+			c.Machine(name).StartDaemon()
+		}
+		if c.Run(c.Now + 3*time.Minute); c.Machine("n1").powered || len(c.Broken()) > 0 {
+			t.Errorf("restart of %v: n1 outlived its watchdog: %v\n%s", restarted, c.Broken(), c.Timeline())
+		}
+	}
+}
+
+// A restarted daemon has no rival if its peer is up, known to be down, or back within the stall tolerance.
+func TestSimPairWithWatchdogsSurvivesRestarts(t *testing.T) {
+	for _, peer := range []Fault{{}, {Kind: Leave, Node: "n1"}, {Kind: Dead, Node: "n1"}, {Kind: Freeze, Node: "n1"}} {
+		c := pairWithWatchdogs(t, 1, 0)
+		if peer.Node != "" {
+			c.Inject(peer)
+		}
+		if peer.Kind == Freeze {
+			c.after(7*time.Second, func() { c.Repair(peer) })
+		} else {
+			c.Run(c.Now + time.Minute)
+		}
+		n2 := c.Machine("n2")
+		for range 2 {
+			n2.KillDaemon()
+			n2.StartDaemon()
+			c.Run(c.Now + time.Minute)
+		}
+		if !n2.powered || n2.boots != 1 || len(c.Agents.On("n2")) == 0 || len(c.Broken()) > 0 {
+			t.Errorf("%+v: n2 was disturbed: %v\n%s", peer, c.Broken(), c.Timeline())
+		}
+	}
+}
+
+// A peer that was started alone regards this node as down, and feeds its watchdog.
+func TestSimPairDoesNotAwaitTheWatchdogOfAnUnseenPeer(t *testing.T) {
+	c := disklessSBD(t, 1, Options{Tolerance: 8 * time.Second}, "10s", "", 0, 0)
+	for _, name := range []string{"n2", "n1"} {
+		c.Inject(Fault{Kind: Leave, Node: name})
+		c.Run(c.Now + 2*time.Minute)
+	}
+	c.Inject(Fault{Kind: LinkCut, Node: "n1", Link: AllLinks})
+	c.Machine("n2").StartDaemon()
+	c.Run(c.Now + 5*time.Second)
+	c.Ask("n2", ops.ConfirmOff{Node: "n1"}, func(engine.Reply) {})
+	c.Ask("n2", ops.ChangeVotes{Unblock: true}, func(engine.Reply) {})
+	c.Run(c.Now + time.Minute)
+	c.Machine("n1").StartDaemon()
+	c.Run(c.Now + 3*time.Minute)
+	if len(c.Agents.On("n2")) != 4 || len(c.Agents.On("n1")) != 0 || len(c.Broken()) > 0 {
+		t.Errorf("n1 runs %v, and n2 %v: %v\n%s", c.Agents.On("n1"), c.Agents.On("n2"), c.Broken(), c.Timeline())
+	}
+}
+
+// The wait for the peer's watchdog would outlast the node's own life, so it tries the device again.
+func TestSimPairWithWatchdogsRetriesItsDevice(t *testing.T) {
+	c := pairWithWatchdogs(t, 1, 0)
+	busy := Fault{Kind: DeviceFails, Times: -1}
+	c.Inject(busy)
+	c.Inject(Fault{Kind: Freeze, Node: "n2"})
+	c.Run(c.Now + 30*time.Second)
+	c.Repair(busy)
+	c.Run(c.Now + 80*time.Second)
+	wantOnlySurvivor(t, c, "n1")
 }

@@ -215,6 +215,19 @@ func TestSimWatchdogChangedWhileLost(t *testing.T) {
 	}
 }
 
+// The node that has the token delivers its own change, although it has just been cut off.
+func TestSimWatchdogChangedAtThePartition(t *testing.T) {
+	for _, value := range []string{"0", "600s"} {
+		for _, node := range []string{"n1", "n2", "n3"} {
+			c := bootQuiet(t, 1, Options{Nodes: 3, Tolerance: testTolerance, CIB: watchdogCIB(node)})
+			c.Inject(Fault{Kind: LinkCut, Node: node, Link: AllLinks})
+			c.Edit(node, func(error) {}, propertyEdit("stonith-watchdog-timeout", value))
+			c.Run(c.Now + time.Minute)
+			wantResets(t, c, node)
+		}
+	}
+}
+
 // A cluster of one node has no token to receive, and must keep feeding its watchdog while idle.
 func TestSimSingleNodeFeedsItsWatchdog(t *testing.T) {
 	for _, tolerance := range []time.Duration{0, 8 * time.Second} {
