@@ -34,3 +34,27 @@ func TestWhichDelaysDecideARace(t *testing.T) {
 		}
 	}
 }
+
+// Doctor recommends the tied delay as a parameter's value.
+func TestRaceDelayIsAValidParameter(t *testing.T) {
+	for _, value := range []string{"5", "2min", "1500ms", "1h"} {
+		s := Setup{Devices: []Device{{ID: "a", Params: []cib.Attr{{Name: "pcmk_delay_base", Value: value}}}}}
+		if delay, tied := s.RaceDelay("n1", "n2"); !tied || span(delay) != span(value) {
+			t.Errorf("%s: got %q, %t", value, delay, tied)
+		}
+	}
+}
+
+func TestIgnoredDelays(t *testing.T) {
+	for value, want := range map[string]bool{
+		"10": false, "2min": false, "n1:10s;n2:0": false, "n1=5 n2=0": false,
+		"2m0s": true, "n1:2m0s": true, "n1:5s;n2:soon": true, "-5": true,
+	} {
+		if got := IsIgnoredDelay("pcmk_delay_base", value); got != want {
+			t.Errorf("%s: got %t", value, got)
+		}
+	}
+	if !IsIgnoredDelay("pcmk_delay_max", "n1:5s") || IsIgnoredDelay("port", "n1") {
+		t.Error("only pcmk_delay_base takes a map, and other parameters are no delays")
+	}
+}

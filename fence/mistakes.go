@@ -5,6 +5,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
+
+	"mainstay/cib"
 )
 
 // Some configurations make an agent report success while its target keeps running. No check of
@@ -179,7 +182,33 @@ func (s Setup) RaceDelay(a, b string) (delay string, tied bool) {
 		if limit > base || fixed == 0 || d.ruled || d.advises() || d.isStorage() {
 			return "", false
 		}
-		delays = append(delays, fixed.String())
+		delays = append(delays, formatDelay(fixed))
 	}
 	return delays[0], delays[0] == delays[1]
+}
+
+// formatDelay writes a delay as a parameter takes it, which Go's "2m0s" is not.
+func formatDelay(d time.Duration) string {
+	if d%time.Second != 0 {
+		return fmt.Sprintf("%dms", d.Milliseconds())
+	}
+	return fmt.Sprintf("%ds", d/time.Second)
+}
+
+// IsIgnoredDelay reports whether a parameter is a fencing delay, of which some part is not a duration.
+func IsIgnoredDelay(name, value string) bool {
+	values := []string{value}
+	switch {
+	case name == "pcmk_delay_base" && strings.ContainsAny(value, ":="):
+		values = nil
+		for _, pair := range splitMap(value) {
+			values = append(values, pair[1])
+		}
+	case name != "pcmk_delay_base" && name != "pcmk_delay_max":
+		return false
+	}
+	return slices.ContainsFunc(values, func(v string) bool {
+		d, err := cib.ParseDuration(v)
+		return err != nil || d < 0
+	})
 }

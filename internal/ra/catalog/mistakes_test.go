@@ -60,6 +60,7 @@ func TestMistakes(t *testing.T) {
 		"@t params mode=snyc":                         "use one of sync, async",
 		"@t params prot=1":                            "did you mean port?",
 		"stonith:fence_x params pcmk_host_lsit=a":     "did you mean pcmk_host_list?",
+		"stonith:fence_x params pcmk_delay_max=2m0s":  "is not a duration",
 		"IPaddr2 params ip=192.0.2.80/24":             "cidr_netmask",
 		"IPaddr2 params ip=192.0.2.800":               "expected an IP address",
 		"IPaddr2 params ip=192.0.2.8 cidr_netmask=33": "from 1 to 32",

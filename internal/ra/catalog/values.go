@@ -7,6 +7,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/fence"
 	"mainstay/internal/ra/address"
 )
 
@@ -33,6 +34,10 @@ func (r *review) checkParameters(set *cib.Elem) {
 			continue
 		}
 		given = append(given, cib.Attr{Name: name, Value: value})
+		if r.agent.Class == "stonith" && fence.IsIgnoredDelay(name, value) {
+			r.warn(pair, "use one number with a unit, such as 90s",
+				"%s=%s is not a duration, so it delays nothing", name, value)
+		}
 		if r.metadata == nil || len(r.metadata.Parameters) == 0 {
 			continue
 		}
