@@ -83,7 +83,8 @@ func TestWatchdogOutlastsTheRaceOfAPair(t *testing.T) {
 		n1, n2 := r.nodes[0], r.nodes[1]
 		n1.deviceMax, n2.diskFails = p.deviceMax, p.diskFails
 		r.join()
-		got := [...]time.Duration{n1.feedsAlone(), n1.LimitRaceDelay(n1.f, pairDelay), n2.LimitRaceDelay(n2.f, pairDelay)}
+		lower, higher := n1.LimitRaceDelay(n1.f, pairDelay), n2.LimitRaceDelay(n2.f, pairDelay)
+		got := [...]time.Duration{n1.feedsAlone(), lower, higher}
 		if want := [...]time.Duration{x.fed * time.Second, x.lower * time.Second, x.higher * time.Second}; got != want {
 			t.Errorf("%s: got %v, want %v", x.name, got, want)
 		}
@@ -110,7 +111,8 @@ func TestRaceTimeEndsWithTheDevice(t *testing.T) {
 	}
 	r.run(math.MaxInt, true)
 	n2 := r.nodes[1]
-	if fed, extension := r.nodes[0].feedsAlone(), n2.ArmingOf(n2.f, "n1").Extension; fed != 0 || extension != 8*time.Second {
+	fed, extension := r.nodes[0].feedsAlone(), n2.ArmingOf(n2.f, "n1").Extension
+	if fed != 0 || extension != 8*time.Second {
 		t.Errorf("n1 feeds for %v, and its peer extends the wait by %v", fed, extension)
 	}
 }

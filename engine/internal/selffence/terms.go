@@ -63,7 +63,10 @@ func deviceTimeout(f cluster.Facts, wait time.Duration) (time.Duration, error) {
 	return cmp.Or(set, base), nil
 }
 
-var errNoWatchdog = errors.New("stonith-watchdog-timeout is set, but this node has no watchdog device, so other nodes would wrongly assume that it was reset when they lose contact; load the watchdog driver (modprobe softdog if there is no hardware watchdog), or set watchdog_device in the resources section")
+var errNoWatchdog = errors.New("stonith-watchdog-timeout is set, but this node has no watchdog device, " +
+	"so other nodes would wrongly assume that it was reset when they lose contact; " +
+	"load the watchdog driver (modprobe softdog if there is no hardware watchdog), " +
+	"or set watchdog_device in the resources section, and restart the daemon")
 
 var errDisks = errors.New("stonith-watchdog-timeout cannot be used with disk-based SBD (SBD_DEVICE), where disk access controls the watchdog; unset stonith-watchdog-timeout or set it to 0, and configure a stonith:fence_sbd or stonith:external/sbd fence device")
 

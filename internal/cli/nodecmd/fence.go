@@ -1,6 +1,7 @@
 package nodecmd
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -52,7 +53,7 @@ func (a *app) fenceCommand() *cobra.Command {
 			if !e.OK {
 				return face.Failf(face.Error, "fencing (%s) of %s failed: %s\n  remedy: review the attempts with \"mainstay fence history\"", action, name, e.Output)
 			}
-			a.Printf("%s: %s by %s\n", name, action, e.Device)
+			a.Printf("%s: %s by %s\n", name, action, cmp.Or(e.Device, "manual confirmation"))
 			return nil
 		},
 	}
