@@ -17,6 +17,15 @@ type waitChange struct {
 	at   time.Duration
 }
 
+// inheritWait has a restarted daemon keep the shorter wait of its predecessor, which may have deferred a change.
+func (m *Machine) inheritWait(f cluster.Facts) {
+	m.change = waitChange{m.terms.fenceWait, f.Now}
+	previous := m.cfg.Reports[f.Name].Arming.WatchdogTimeout
+	if _, err := deviceTimeout(f, previous); m.abandoned && previous < m.terms.fenceWait && err == nil {
+		m.terms.fenceWait = previous
+	}
+}
+
 // admitWait records the configured wait, and returns the one for which the watchdog is to be armed.
 func (m *Machine) admitWait(f cluster.Facts, setup fence.Setup, wait time.Duration) time.Duration {
 	if wait != m.change.wait {

@@ -98,7 +98,7 @@ type Machine struct {
 // assumes that the daemon does not start unless it can arm the watchdog that the setup requires.
 func New(cfg Config, f cluster.Facts, setup fence.Setup) *Machine {
 	m := &Machine{cfg: cfg, terms: readTerms(f, setup), mayRunResources: cfg.Abandoned, abandoned: cfg.Abandoned}
-	m.change.wait = m.terms.fenceWait
+	m.inheritWait(f)
 	// An expiry within d may come from merely arming the device, which each daemon of a crash loop does.
 	if cfg.Expiry > f.Now+baseTimeout(f, m.terms.fenceWait) {
 		m.inheritedExpiry = cfg.Expiry

@@ -22,14 +22,25 @@ import (
 const raceDeviceTime = time.Minute
 
 // hasRival reports whether the other of two nodes, which has quorum too, may be waiting for this node's
-// watchdog. A restarted daemon does not know whom its predecessor had lost, only who was down.
+// watchdog. After a restart, that includes a peer that the previous daemon had not given up yet.
 func (m *Machine) hasRival(f cluster.Facts) bool {
 	if !f.Conf.Quorum.TwoNode {
 		return false
 	}
-	isUnseen := func(n conf.Node) bool { return !f.View.Has(n.ID) && !f.IsDown(n.ID) }
-	return f.AnyLost() || m.abandoned && slices.ContainsFunc(f.Conf.Nodes, isUnseen) &&
+	mayBeWaiting := func(n conf.Node) bool {
+		return !f.View.Has(n.ID) && !f.IsDown(n.ID) && m.outlivesItsWait(n.Name, f.Name)
+	}
+	return f.AnyLost() || m.abandoned && slices.ContainsFunc(f.Conf.Nodes, mayBeWaiting) &&
 		option.StartupFencing.Get(cib.Options(f.CIB, f.Wall))
+}
+
+// outlivesItsWait reports whether a peer that has lost this node can see the end of its wait for the
+// watchdog, by the reports that the previous daemon stored. With equal terms, it is reset before.
+func (m *Machine) outlivesItsWait(peer, self string) bool {
+	record, wasMember := m.cfg.Reports[peer]
+	theirs, ours := record.Arming, m.cfg.Reports[self].Arming
+	return wasMember &&
+		(theirs.WatchdogTimeout == 0 || theirs.WatchdogTimeout+theirs.Extension > ours.WatchdogTimeout+ours.Extension)
 }
 
 // CheckWaitFor returns the reason why this node must not wait for the watchdog of its absent peer, or nil.

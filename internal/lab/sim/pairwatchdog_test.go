@@ -158,17 +158,39 @@ func TestSimPairWithWatchdogsChaos(t *testing.T) {
 
 // The peer still waits for the watchdog of a node whose new daemon has never seen it.
 func TestSimPairWithWatchdogsRestartsDuringASplit(t *testing.T) {
-	for _, restarted := range [][]string{{"n1"}, {"n1", "n2"}} {
-		c := disklessSBD(t, 1, Options{Tolerance: 8 * time.Second}, "10s", "", 0, 120)
-		c.Inject(Fault{Kind: LinkCut, Node: "n1", Link: AllLinks})
-		c.Run(c.Now + 2*time.Second)
-		for _, name := range restarted {
-			c.Machine(name).KillDaemon()
-			c.Machine(name).StartDaemon()
+	onlyN1 := `<primitive id="dog" class="stonith" type="fence_watchdog">` +
+		pairs("instance_attributes", "dog-p", "pcmk_host_list", "n1") + `</primitive>`
+	for _, x := range []struct {
+		devices string
+		timeout time.Duration // of n2
+	}{{"", 0}, {"", 120}, {onlyN1, 0}, {device("switch", "n1 n2"), 0}, {device("switch", "n1 n2"), 200}} {
+		for _, restarted := range [][]string{{"n1"}, {"n2"}, {"n1", "n2"}, {"n1", "n1"}} {
+			c := disklessSBD(t, 1, Options{Tolerance: 8 * time.Second}, "10s", x.devices, 0, x.timeout)
+			c.Inject(Fault{Kind: DeviceFails, Times: -1})
+			c.Inject(Fault{Kind: LinkCut, Node: "n1", Link: AllLinks})
+			for _, name := range restarted {
+				c.Run(c.Now + 2*time.Second)
+				c.Machine(name).KillDaemon()
+				c.Machine(name).StartDaemon()
+			}
+			if c.Run(c.Now + 4*time.Minute); len(c.Broken()) > 0 {
+				t.Errorf("%+v, restart of %v: %v\n%s", x, restarted, c.Broken(), c.Timeline())
+			}
 		}
-		if c.Run(c.Now + 3*time.Minute); c.Machine("n1").powered || len(c.Broken()) > 0 {
-			t.Errorf("restart of %v: n1 outlived its watchdog: %v\n%s", restarted, c.Broken(), c.Timeline())
-		}
+	}
+}
+
+// A peer with the same terms is reset before its wait ends, so the new daemon has time to fence it.
+func TestSimPairWithWatchdogsLosesItsPeerDuringARestart(t *testing.T) {
+	for _, after := range []time.Duration{0, 2, 6} {
+		c := pairWithWatchdogs(t, 1, 0)
+		c.Inject(Fault{Kind: DeviceSlow, Times: -1, By: 8 * time.Second})
+		c.Inject(Fault{Kind: Freeze, Node: "n1"})
+		c.Run(c.Now + after*time.Second)
+		c.Machine("n2").KillDaemon()
+		c.Machine("n2").StartDaemon()
+		c.Run(c.Now + 100*time.Second)
+		wantOnlySurvivor(t, c, "n2")
 	}
 }
 

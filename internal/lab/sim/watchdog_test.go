@@ -217,11 +217,18 @@ func TestSimWatchdogChangedWhileLost(t *testing.T) {
 
 // The node that has the token delivers its own change, although it has just been cut off.
 func TestSimWatchdogChangedAtThePartition(t *testing.T) {
-	for _, value := range []string{"0", "600s"} {
+	for _, x := range []struct {
+		value   string
+		restart bool
+	}{{"0", false}, {"600s", false}, {"0", true}, {"600s", true}} {
 		for _, node := range []string{"n1", "n2", "n3"} {
 			c := bootQuiet(t, 1, Options{Nodes: 3, Tolerance: testTolerance, CIB: watchdogCIB(node)})
 			c.Inject(Fault{Kind: LinkCut, Node: node, Link: AllLinks})
-			c.Edit(node, func(error) {}, propertyEdit("stonith-watchdog-timeout", value))
+			c.Edit(node, func(error) {}, propertyEdit("stonith-watchdog-timeout", x.value))
+			if c.Run(c.Now + 9*time.Second); x.restart {
+				c.Machine(node).KillDaemon()
+				c.Machine(node).StartDaemon()
+			}
 			c.Run(c.Now + time.Minute)
 			wantResets(t, c, node)
 		}
