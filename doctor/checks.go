@@ -160,6 +160,8 @@ func listNodeWarnings() []record {
 		{restartLoop, ":RESOURCE:NODE", "The resource has [failed there](resources.md#repeated-failures) at least " +
 			"three times, most recently within 10 minutes."},
 		{MonitorMissing, ":RESOURCE[:ROLE]", "A resource, or a role of a promotable one, has no recurring monitor."},
+		{monitorSuspended, ":RESOURCE:NODE", "The instance's monitor has ended for a promotion that waits for " +
+			"fencing, so its status may be outdated."},
 		{TightTimeout, ":RESOURCE:OPERATION", "The operation took more than 80% of its timeout."},
 		{ConfigDiffers, "", "The members use [different configuration files](#a-node-that-missed-a-reload)."},
 		{ConfigNotLoaded, ":NODE", "The configuration file differs from the settings in use."},

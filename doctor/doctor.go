@@ -156,6 +156,7 @@ func Diagnose(state *ops.State, now time.Time) ops.Findings {
 	d.checkStarting()
 	d.checkLastInstance()
 	d.checkDegraded()
+	d.checkSuspendedMonitors()
 	d.checkLoops()
 	d.checkReplicas()
 	d.checkCommits()

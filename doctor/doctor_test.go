@@ -195,7 +195,8 @@ func TestFindings(t *testing.T) {
 	const unverified = "fencing-unverified:n1 fencing-unverified:n2 fencing-unverified:n3"
 	facts := func(change func(*ops.NodeFacts)) func(*cluster) { return func(c *cluster) { c.describe(2, change) } }
 	covered := map[string]bool{}
-	for _, x := range append(slices.Concat(recoveryCases(), dlmCases(), cloudCases()), []findingCase{
+	cases := slices.Concat(recoveryCases(), dlmCases(), cloudCases(), suspendedMonitorCases())
+	for _, x := range append(cases, []findingCase{
 		{"healthy", power + web, nil, "", "ok"},
 		{"healthy with a device that lists its targets", "primitive power stonith:fence_x\n" + web, nil, "", "ok"},
 		{"healthy with watchdogs", "property stonith-watchdog-timeout=10 have-watchdog=true\n" + web, nil, "", "ok"},

@@ -99,7 +99,7 @@ func isPromotable(r *resolve.Resource) bool {
 	return false
 }
 
-func (d *diagnosis) checkMonitors(r *resolve.Resource) {
+func monitoredRoles(r *resolve.Resource) map[string]bool {
 	monitored := map[string]bool{}
 	for _, op := range r.Operations() {
 		switch {
@@ -110,6 +110,11 @@ func (d *diagnosis) checkMonitors(r *resolve.Resource) {
 			monitored[option.Unpromoted] = true
 		}
 	}
+	return monitored
+}
+
+func (d *diagnosis) checkMonitors(r *resolve.Resource) {
+	monitored := monitoredRoles(r)
 	if !isPromotable(r) {
 		if !monitored[option.Unpromoted] {
 			d.report(MonitorMissing, r.ID, r.ID+" has no recurring monitor",

@@ -5,6 +5,7 @@ package e2e
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os/exec"
@@ -202,11 +203,29 @@ func (g *ordeal) awaitWrite(limit time.Duration) error {
 	return g.await(limit, func() error { return g.client.checkServedSince(begin) })
 }
 
+// listFindings returns the IDs of doctor's findings on a node, or none if it does not answer.
+func (g *ordeal) listFindings(node string) (ids []string) {
+	var report ops.Findings
+	out, _ := g.Exec(g.ctx, node, "sh", "-c", "mainstay doctor -o json; true")
+	if json.Unmarshal(out, &report) != nil {
+		return nil
+	}
+	for _, f := range report.Findings {
+		ids = append(ids, f.ID)
+	}
+	return ids
+}
+
 // checkStatus compares the status of every member that has one with the nodes.
 func (g *ordeal) checkStatus() error {
 	for _, n := range g.listMembers() {
 		if s, err := g.StatusOf(g.ctx, n); err == nil {
-			if differences := g.setup.CompareStatus(s.Cluster, g.observer.sample()); len(differences) > 0 {
+			now := g.observer.sample()
+			differences := g.setup.CompareStatus(s.Cluster, nil, now)
+			if len(differences) > 0 {
+				differences = g.setup.CompareStatus(s.Cluster, g.listFindings(n), now)
+			}
+			if len(differences) > 0 {
 				return fmt.Errorf("on %s, %s", n, strings.Join(differences, "; "))
 			}
 		}

@@ -133,8 +133,9 @@ func (r *Record) refuteLimitedEffect(a Action) string {
 }
 
 // CompareStatus returns what a status claims and the nodes contradict. The cluster does not monitor
-// what it does not manage, and knows nothing about a node that it has lost.
-func (s Setup) CompareStatus(c *status.Cluster, now Sample) (differences []string) {
+// what it does not manage, and knows nothing about a node that it has lost. It claims nothing either
+// about an instance whose monitor is suspended, provided that the IDs of its findings say so.
+func (s Setup) CompareStatus(c *status.Cluster, findings []string, now Sample) (differences []string) {
 	if !c.Quorate || c.Maintenance {
 		return nil
 	}
@@ -152,7 +153,8 @@ func (s Setup) CompareStatus(c *status.Cluster, now Sample) (differences []strin
 			return
 		}
 		for _, p := range r.Places {
-			if watched[p.Node] && now.Nodes[p.Node][r.BaseID] == "" {
+			isUnknown := slices.Contains(findings, "monitor-suspended:"+r.BaseID+":"+p.Node)
+			if watched[p.Node] && !isUnknown && now.Nodes[p.Node][r.BaseID] == "" {
 				differences = append(differences, fmt.Sprintf("%s is shown %s on %s", r.BaseID, r.Role, p.Node))
 			}
 		}

@@ -127,8 +127,10 @@ func TestCompareStatus(t *testing.T) {
 		Nodes: []status.Node{{Name: "a", Online: true}, {Name: "b", Online: true}, {Name: "c", Unclean: true}},
 		Resources: []*status.Resource{
 			started("app", "a", true), started("solo", "a", true), started("base", "a", false), started("pg", "c", true),
+			started("pg", "a", true),
 		}}
-	got := parse(t, "setup trio/paf").CompareStatus(c, newSample(0, "a:app"))
+	findings := []string{"monitor-suspended:pg:a", "monitor-suspended:solo:b"}
+	got := parse(t, "setup trio/paf").CompareStatus(c, findings, newSample(0, "a:app"))
 	if want := []string{"b is shown online, but has no power", "solo is shown Started on a"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
