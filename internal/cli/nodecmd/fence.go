@@ -53,7 +53,7 @@ func (a *app) fenceCommand() *cobra.Command {
 			if !e.OK {
 				return face.Failf(face.Error, "fencing (%s) of %s failed: %s\n  remedy: review the attempts with \"mainstay fence history\"", action, name, e.Output)
 			}
-			a.Printf("%s: %s by %s\n", name, action, cmp.Or(e.Device, "manual confirmation"))
+			a.Printf("%s: %s\n", name, describeSuccess(action, e))
 			return nil
 		},
 	}
@@ -127,4 +127,12 @@ func (a *app) confirmCommand() *cobra.Command {
 	}
 	c.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
 	return c
+}
+
+// describeSuccess names the device, or gives the daemon's reason if the request ended without one.
+func describeSuccess(action string, e ops.Fencing) string {
+	if e.Device == "" {
+		return cmp.Or(e.Output, action+" succeeded")
+	}
+	return action + " by " + e.Device
 }
