@@ -206,7 +206,9 @@ func (g *ordeal) awaitWrite(limit time.Duration) error {
 // listFindings returns the IDs of doctor's findings on a node, or none if it does not answer.
 func (g *ordeal) listFindings(node string) (ids []string) {
 	var report ops.Findings
-	out, _ := g.Exec(g.ctx, node, "sh", "-c", "mainstay doctor -o json; true")
+	ctx, cancel := context.WithTimeout(g.ctx, 30*time.Second)
+	defer cancel()
+	out, _ := g.Exec(ctx, node, "sh", "-c", "mainstay doctor -o json; true") // its exit code only grades the findings
 	if json.Unmarshal(out, &report) != nil {
 		return nil
 	}

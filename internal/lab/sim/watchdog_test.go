@@ -215,7 +215,7 @@ func TestSimWatchdogChangedWhileLost(t *testing.T) {
 	}
 }
 
-// The node that has the token delivers its own change, although it has just been cut off.
+// The node that has the token delivers its own change, although it has just been partitioned.
 func TestSimWatchdogChangedAtThePartition(t *testing.T) {
 	for _, x := range []struct {
 		value   string
