@@ -201,7 +201,7 @@ func bindRestart(first, then *model.Action) {
 
 // blockAfter: what comes after something impossible is impossible too, unless it is done already.
 func blockAfter(first, then *model.Action) {
-	if then.Rsc == nil || first.Runnable {
+	if then.Rsc == nil || first.Runnable || waitsForNothing(first, then) {
 		return
 	}
 	if then.Optional {
