@@ -83,6 +83,7 @@ type Found struct {
 	Failed, FailureIgnored bool
 	StopIfFailed           bool
 	Presumed               bool // it counts as active only because a probe failed
+	RoleInDoubt            bool // a probe, demotion or stop has failed, so it may be promoted whatever Role says
 
 	StartPending           bool
 	PendingTask            string

@@ -1,6 +1,10 @@
 package order
 
-import "mainstay/sched/model"
+import (
+	"slices"
+
+	"mainstay/sched/model"
+)
 
 // waitsForNothing reports whether a stop or demotion is ordered after a stop or demotion that has
 // nothing left to do. Pacemaker treats such an action of a clone as impossible, and blocks what
@@ -17,10 +21,14 @@ func waitsForNothing(first, then *model.Action) bool {
 	if task = baseTask(task); !isStopOrDemote(task) {
 		return false
 	}
-	// An operator who works on an unmanaged resource expects its dependents to stay.
+	subject := first.Rsc
+	if task == "demote" && subject.Kind == model.Bundle && subject.Bundle.Child != nil {
+		subject = subject.Bundle.Child
+	}
+	// An operator who has taken all instances out of management expects their dependents to stay.
 	managed := false
-	for _, r := range first.Rsc.Prims(nil) {
-		if mayNeed(r, task) {
+	for _, r := range subject.Prims(nil) {
+		if awaitsProbe(r) || mayNeed(r, task) {
 			return false
 		}
 		managed = managed || r.Managed
@@ -30,11 +38,19 @@ func waitsForNothing(first, then *model.Action) bool {
 
 func isStopOrDemote(task string) bool { return task == "stop" || task == "demote" }
 
-// mayNeed reports whether a primitive may still need a stop or a demotion. A failed or multiply
-// active instance may be promoted whatever its role says: a failed demotion leaves it Unpromoted.
+// awaitsProbe reports whether this transition may yet find a primitive active. The plan that
+// follows every transition then decides.
+func awaitsProbe(r *model.Resource) bool {
+	return slices.ContainsFunc(r.Named("monitor", 0).Listed(), func(probe *model.Action) bool {
+		return probe.Runnable && !probe.Optional
+	})
+}
+
+// mayNeed reports whether a primitive may still need a stop or a demotion.
 func mayNeed(r *model.Resource, task string) bool {
 	if len(r.RunningOn) == 0 {
 		return false
 	}
-	return task == "stop" || r.Role == model.RolePromoted || r.Failed || len(r.RunningOn) > 1
+	isStandby := r.Role == model.RoleUnpromoted && len(r.RunningOn) == 1 && !(r.Failed && r.RoleInDoubt)
+	return task == "stop" || !isStandby
 }

@@ -59,6 +59,7 @@ func (p *Judge) failedOp(h *History, fail *onFail, strategy onFail) *History {
 			r.Role = model.RoleUnpromoted
 		}
 	}
+	r.RoleInDoubt = r.RoleInDoubt || h.probe() || h.Task == "demote" || h.Task == "stop"
 	if r.Role < model.RoleStarted {
 		setActive(r)
 		r.Presumed = h.probe()

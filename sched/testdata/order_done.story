@@ -313,3 +313,166 @@ ran db a demote 0
 ran x a monitor 7
 ----
 Start x (a) due to unrunnable c demoted blocked
+
+# The stop waits for a probe, which may find a primary.
+plan
+option stonith-enabled false
+nodes a b
+rsc db ocf:x:db
+clone c db promotable=true
+rsc ip
+colocation with ip c INFINITY with-rsc-role=Promoted
+order o c ip first-action=demote then-action=stop symmetrical=false
+ran ip a start 0
+ran ip b monitor 7
+order p c ip first-action=promote then-action=start symmetrical=false
+ran db b start 0
+----
+Start db:1 (a)
+Stop ip (a) due to node availability blocked
+  db:1_start_0 a <- c_start_0
+  db:1_monitor_0 a
+  c_running_0 (milestone) <- db:1_start_0 a, c_start_0
+  c_start_0 (milestone) <- db:1_monitor_0 a
+
+# A failed probe leaves the role unknown, and blocks the stop.
+plan
+option stonith-enabled false
+nodes a b
+rsc db ocf:x:db
+clone c db promotable=true
+rsc ip
+colocation with ip c INFINITY with-rsc-role=Promoted
+order o c ip first-action=demote then-action=stop symmetrical=false
+ran ip a start 0
+ran ip b monitor 7
+ran db a monitor 1
+ran db b start 0
+----
+Recover db:0 (Unpromoted a)
+Stop ip (a) due to node availability blocked
+  db_start_0 a <- db_stop_0 a, c_start_0
+  db_stop_0 a <- c_stop_0
+  c_stopped_0 (milestone) <- db_stop_0 a, c_stop_0
+  c_stop_0 (milestone)
+  c_running_0 (milestone) <- db_start_0 a, c_start_0
+  c_start_0 (milestone) <- c_stopped_0
+
+# A standby that is blocked after a failed monitor does not block the stop.
+plan
+option stonith-enabled false
+nodes a b
+rsc db ocf:x:db mon:Unpromoted=10s,block
+clone c db promotable=true
+rsc ip
+colocation with ip c INFINITY with-rsc-role=Promoted
+order o c ip first-action=demote then-action=stop symmetrical=false
+ran ip a start 0
+ran ip b monitor 7
+shutdown a
+ran db a stop 0
+ran db b start 0
+ran db b monitor 1 10000
+----
+Stop ip (a) due to node availability
+  ip_stop_0 a
+  do_shutdown-a a <- ip_stop_0 a
+
+# Nor does a standby that failed to start.
+plan
+option stonith-enabled false
+nodes a b
+rsc db ocf:x:db mon:Unpromoted=10s
+clone c db promotable=true
+rsc ip
+colocation with ip c INFINITY with-rsc-role=Promoted
+order o c ip first-action=demote then-action=stop symmetrical=false
+ran ip a start 0
+ran ip b monitor 7
+shutdown a
+ran db a stop 0
+ran db b start 1
+----
+Recover db:0 (Unpromoted b)
+Stop ip (a) due to node availability
+  db_monitor_10000 b <- db_start_0 b
+  db_start_0 b <- db_stop_0 b, c_start_0
+  db_stop_0 b <- c_stop_0
+  c_stopped_0 (milestone) <- db_stop_0 b, c_stop_0
+  c_stop_0 (milestone)
+  c_running_0 (milestone) <- db_start_0 b, c_start_0
+  c_start_0 (milestone) <- c_stopped_0
+  ip_stop_0 a
+  do_shutdown-a a <- ip_stop_0 a
+
+# The resource of a bundle has been demoted.
+plan
+option stonith-enabled false
+nodes a b
+guest bb-0 bb-1
+rsc db ocf:x:db
+bundle bb db 10.0.0.1 replicas=2 promoted-max=1
+rsc ip
+location l ip a -INFINITY
+order o bb ip first-action=demote then-action=stop symmetrical=false
+ran ip a start 0
+ran ip b monitor 7
+ran bb-ip-10.0.0.1 a start 0
+ran bb-ip-10.0.0.1 b monitor 7
+ran bb-podman-0 a start 0
+ran bb-podman-0 b monitor 7
+ran bb-0 a start 0
+ran bb-0 b monitor 7
+ran bb-ip-10.0.0.2 b start 0
+ran bb-ip-10.0.0.2 a monitor 7
+ran bb-podman-1 b start 0
+ran bb-podman-1 a monitor 7
+ran bb-1 b start 0
+ran bb-1 a monitor 7
+ran db bb-0 demote 0
+ran db bb-1 start 0
+----
+Move ip (a -> b)
+  bb-ip-10.0.0.1_monitor_60000 a
+  bb-podman-0_monitor_60000 a
+  bb-0_monitor_30000 a
+  bb-ip-10.0.0.2_monitor_60000 b
+  bb-podman-1_monitor_60000 b
+  bb-1_monitor_30000 b
+  ip_start_0 b <- ip_stop_0 a
+  ip_stop_0 a
+
+# The resource of a bundle is unmanaged, although its containers are not.
+plan
+option stonith-enabled false
+nodes a b
+guest bb-0 bb-1
+rsc db ocf:x:db is-managed=false
+bundle bb db 10.0.0.1 replicas=2 promoted-max=1
+rsc ip
+location l ip a -INFINITY
+order o bb ip first-action=demote then-action=stop symmetrical=false
+ran ip a start 0
+ran ip b monitor 7
+ran bb-ip-10.0.0.1 a start 0
+ran bb-ip-10.0.0.1 b monitor 7
+ran bb-podman-0 a start 0
+ran bb-podman-0 b monitor 7
+ran bb-0 a start 0
+ran bb-0 b monitor 7
+ran bb-ip-10.0.0.2 b start 0
+ran bb-ip-10.0.0.2 a monitor 7
+ran bb-podman-1 b start 0
+ran bb-podman-1 a monitor 7
+ran bb-1 b start 0
+ran bb-1 a monitor 7
+ran db bb-0 stop 0
+ran db bb-1 start 0
+----
+Stop ip (a) due to unrunnable bb demoted blocked
+  bb-ip-10.0.0.1_monitor_60000 a
+  bb-podman-0_monitor_60000 a
+  bb-0_monitor_30000 a
+  bb-ip-10.0.0.2_monitor_60000 b
+  bb-podman-1_monitor_60000 b
+  bb-1_monitor_30000 b
