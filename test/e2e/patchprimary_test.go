@@ -176,22 +176,42 @@ func (p patchTrial) compareOutage(t *testing.T) {
 	}
 }
 
+// patchUntil patches the primary or a standby, and returns the primary as soon as it sees the phase.
+// A phase can be shorter than one query on a busy host, so a patch that ends unobserved is repeated.
+func (p patchTrial) patchUntil(t *testing.T, phase string, own bool) (primary string) {
+	t.Helper()
+	const attempts = 5
+	for range attempts {
+		primary = p.recover(t)
+		p.sh(t, primary, "mainstay resource cleanup --wait")
+		patched := p.others(primary)[0]
+		if own {
+			patched = primary
+		}
+		p.begin(t, patched)
+		var record patchRecord
+		p.eventually(t, procedureLimit, "the phase "+phase, func() bool {
+			var err error
+			if record, err = p.readRecord(primary); err != nil {
+				t.Fatalf("reading the patch's record: %v", err)
+			}
+			return record.State != ops.ProgressRunning || record.Cursor.Phase == phase
+		})
+		if record.State == ops.ProgressRunning {
+			return primary
+		}
+		if !hasPassed(record.Procedure) {
+			t.Fatalf("the patch ended before the phase %s: %s: %s", phase, record.State, record.Summary)
+		}
+		t.Logf("the phase was missed: %s", record.Summary)
+	}
+	t.Fatalf("the phase %s was missed in %d patches", phase, attempts)
+	return ""
+}
+
 // cutPrimary cuts the primary's power in a phase of its own patch, or of a standby's.
 func (p patchTrial) cutPrimary(t *testing.T, phase string, own bool) {
-	primary := p.recover(t)
-	p.sh(t, primary, "mainstay resource cleanup --wait")
-	patched := p.others(primary)[0]
-	if own {
-		patched = primary
-	}
-	p.begin(t, patched)
-	p.eventually(t, procedureLimit, "the phase "+phase, func() bool {
-		record, err := p.readRecord(primary)
-		if err != nil || record.State != ops.ProgressRunning {
-			t.Fatalf("the phase was missed: %v %s", err, record.Summary)
-		}
-		return record.Cursor.Phase == phase
-	})
+	primary := p.patchUntil(t, phase, own)
 	cuts := p.Cuts()
 	p.cutPower(t, primary)
 	// A survivor that reboots may have no quorum. Otherwise it gets the time to do something wrong.
