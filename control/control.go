@@ -564,10 +564,7 @@ func (c *Control) run(in transit.Input) {
 				c.failed = append(c.failed, e.Action.Key+" on "+e.Action.Node)
 			}
 		case transit.Expired:
-			c.failed = append(c.failed, e.Action.Key+" on "+e.Action.Node)
-			c.trigger = "node " + e.Action.Node + " did not respond"
-			c.emit(Note{"error", fmt.Sprintf("action %s on %s returned no result within %v", e.Action.Key, e.Action.Node, e.After)})
-			c.expired(e.Action)
+			c.expired(e)
 		case transit.Refused:
 			c.emit(Note{"error", "cannot run the transition: " + e.Reason})
 			c.become(Idle)

@@ -286,9 +286,19 @@ func (c *Control) fenced(in Fenced) {
 	c.want("fencing of " + in.Target + " failed")
 }
 
-// expired makes a record for an operation that nobody answered, so that the
+// expired handles an action that nobody answered. An operation gets a record, so that the
 // scheduler sees it as failed on that node.
-func (c *Control) expired(a *graph.Action) {
+func (c *Control) expired(e transit.Expired) {
+	a := e.Action
+	if a.Task == "stonith" {
+		// The fencer has its own timeouts, which may be longer. The next plan waits for the same request.
+		c.trigger = "fencing of " + a.Node + " has no result yet"
+		c.emit(Note{"warning", fmt.Sprintf("fencing of %s has no result after %v; planning again", a.Node, e.After)})
+		return
+	}
+	c.failed = append(c.failed, a.Key+" on "+a.Node)
+	c.trigger = "node " + a.Node + " did not respond"
+	c.emit(Note{"error", fmt.Sprintf("action %s on %s returned no result within %v", a.Key, a.Node, e.After)})
 	if a.Kind != graph.Resource || a.Rsc == nil {
 		return
 	}
