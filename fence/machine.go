@@ -63,6 +63,11 @@ func (r *request) nextStep() {
 
 func (r *request) nextLevel() { r.level, r.step, r.turn, r.progress = r.level+1, 0, 0, progress{} }
 
+// satisfies reports whether the success of a request is also that of an action against a target.
+func (r *request) satisfies(target, action string) bool {
+	return r.Target == target && (r.Action == action || r.Action == "off" && action == "reboot")
+}
+
 // grace is what the origin waits beyond the time that an executor may take: for
 // the agent to be killed and the news to travel.
 const grace = 5 * time.Second
@@ -184,7 +189,7 @@ func (m *Machine) request(now time.Duration, in Request) {
 	knowers := slices.DeleteFunc(slices.Clone(m.members), func(n member.NodeID) bool { return !slices.Contains(members, n) })
 	late := len(knowers) < len(m.members)
 	for _, r := range m.requests {
-		if !late && !r.closed && r.Target == in.Target && (r.Action == in.Action || r.Action == "off" && in.Action == "reboot") {
+		if !late && !r.closed && r.satisfies(in.Target, in.Action) {
 			r.merged = append(r.merged, in)
 			m.record(Event{ID: in.ID, Target: in.Target, Action: in.Action, Origin: in.Origin, Client: in.Client,
 				State: pending, Reason: "waiting for " + r.ID, Asked: in.Wall})
@@ -202,6 +207,15 @@ func (m *Machine) request(now time.Duration, in Request) {
 		r.expires = now + m.budget(r)
 	}
 	m.attempt(now, r, in.Wall)
+}
+
+// WouldRepeat reports whether a new request would reset its target a second time: one that does the
+// same is under way, and takes no others because a member has joined since. A request whose target
+// has rejoined does not count, because it may end without a command.
+func (m *Machine) WouldRepeat(target, action string) bool {
+	return cutsOff(action) && slices.ContainsFunc(m.requests, func(r *request) bool {
+		return r.closed && !r.rejoined && r.satisfies(target, action)
+	})
 }
 
 // budget is the time that a request may take if everything goes wrong.

@@ -22,6 +22,8 @@ type fencer struct {
 	events []fence.Event
 	held   []string
 	delays bool
+
+	wouldRepeat bool
 }
 
 func (f *fencer) History() []fence.Event             { return f.events }
@@ -29,6 +31,7 @@ func (f *fencer) Cleared() []fence.Forget            { return nil }
 func (f *fencer) Held() []string                     { return slices.Clone(f.held) }
 func (f *fencer) HasDelays() bool                    { return f.delays }
 func (f *fencer) Rejoined(string) bool               { return false }
+func (f *fencer) WouldRepeat(string, string) bool    { return f.wouldRepeat }
 func (f *fencer) Unconfirmed(string) (int64, string) { return 1, "no route to host" }
 
 // afterLoss is the DC of three nodes, of which n3 is lost.
@@ -109,6 +112,25 @@ func TestNoSecondFencingWhileTheRecordIsOnItsWay(t *testing.T) {
 		}
 		end(m, &f)
 		sent(t, m.RequestForDC(f, rebootN3(), Race{}))
+	}
+}
+
+// The DC may plan before the withdrawal that it sent for the new membership is delivered.
+func TestWithdrawalEndsTheWaitForAnEarlierRequest(t *testing.T) {
+	m, x, f := afterLoss()
+	x.wouldRepeat = true
+	w := fence.Withdraw{Origin: 1, Reason: "quorum was regained"}
+	if out := append(m.RequestForDC(f, rebootN3(), Race{}), m.Withdrawn(f, fence.Withdraw{Origin: 2})...); out != nil {
+		t.Errorf("while the earlier request is under way: %+v", out)
+	}
+	x.wouldRepeat = false
+	failed := effect.Control{In: control.Fenced{Target: "n3", Action: "reboot", Reason: w.Reason}}
+	if out := m.Withdrawn(f, w); !clustertest.Has(out, failed) {
+		t.Errorf("got %+v", out)
+	}
+	sent(t, m.RequestForDC(f, rebootN3(), Race{}))
+	if out := m.Withdrawn(f, w); out != nil {
+		t.Errorf("after the DC has sent its own request: %+v", out)
 	}
 }
 

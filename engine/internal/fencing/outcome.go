@@ -41,6 +41,7 @@ func (m *Machine) Ended(f cluster.Facts, x fence.Outcome) effect.List {
 	r, out := m.requests[x.ID], report(f, x)
 	delete(m.requests, x.ID)
 	m.pauseRequests(f, x.Target)
+	m.stopAwaiting(x.Target)
 	if r.unfencing != nil && x.OK {
 		out.Add(recordUnfencing(f, *r.unfencing))
 	}

@@ -15,7 +15,8 @@
 //     record names the membership of the request, so it does not apply to a node that has rejoined since.
 //   - A request of the DC is accepted only in the membership in which it was sent, unless its target
 //     is in a crash loop.
-//   - The DC does not fence a node again while the record of a success is on its way.
+//   - The DC does not fence a node again while the record of a success is on its way, or while a
+//     request from an earlier membership is still under way.
 //   - The fencer sees a request only after the members have agreed on the CIB.
 //   - A daemon that sees a request against its own node succeed does not go on as a member.
 package fencing
@@ -50,6 +51,7 @@ type Fencer interface {
 	Held() []string
 	HasDelays() bool
 	Rejoined(id string) bool
+	WouldRepeat(target, action string) bool
 	Unconfirmed(target string) (since int64, why string)
 }
 
@@ -69,6 +71,8 @@ type Machine struct {
 	deferred []fence.Request // delivered before the membership was synced
 	// sentWithoutQuorum says that the DC's last request was made by a partition without quorum.
 	sentWithoutQuorum bool
+	// awaited are the DC's requests that were not sent, because an earlier one does the same.
+	awaited []control.Fence
 
 	unrecorded []success
 	fencedIn   map[string]uint64 // by node: the ring of the request of its last successful fencing
@@ -120,6 +124,11 @@ func (m *Machine) RequestForDC(f cluster.Facts, x control.Fence, race Race) effe
 	if givenUp && m.anyPending(func(e fence.Event) bool { return e.Target == x.Target && e.Action != "on" }) {
 		return nil
 	}
+	m.stopAwaiting(x.Target)
+	if m.cfg.Fencer.WouldRepeat(x.Target, x.Action) { // its outcome ends the DC's wait
+		m.awaited = append(m.awaited, x)
+		return nil
+	}
 	r := m.newRequest(f, x, "coordinator")
 	if x.Action == "on" {
 		m.requests[r.ID] = request{unfencing: &x}
@@ -130,6 +139,10 @@ func (m *Machine) RequestForDC(f cluster.Facts, x control.Fence, race Race) effe
 	}
 	m.sentWithoutQuorum = !f.CIBHasQuorum()
 	return effect.List{multicastRequest(r)}
+}
+
+func (m *Machine) stopAwaiting(target string) {
+	m.awaited = slices.DeleteFunc(m.awaited, func(x control.Fence) bool { return x.Target == target })
 }
 
 // RequestForClient sends a client's request, which is answered when the fencing has ended.
@@ -232,6 +245,7 @@ func (m *Machine) Delivered(f cluster.Facts, r fence.Request) (out effect.List) 
 func (m *Machine) Install(f cluster.Facts, x ring.Install) (out effect.List) {
 	m.history.joined = m.history.joined || len(x.Joined) > 0
 	m.noteJoins(f, x)
+	m.awaited = nil // the DC plans again
 	m.unrecorded = slices.DeleteFunc(m.unrecorded, func(s success) bool {
 		return s.isOverdue(f) || !x.View.Has(s.recorder) || slices.Contains(x.Left, s.recorder)
 	})

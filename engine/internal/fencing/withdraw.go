@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"mainstay/control"
 	"mainstay/engine/internal/cluster"
 	"mainstay/engine/internal/effect"
 	"mainstay/engine/internal/message"
@@ -52,8 +53,15 @@ func multicastWithdrawal(w fence.Withdraw) effect.Effect {
 	return effect.Multicast{Message: message.Message{Withdraw: &w}}
 }
 
-// Withdrawn answers the clients whose requests a delivered withdrawal has ended.
+// Withdrawn answers the clients whose requests a delivered withdrawal has ended. It also ends the DC's
+// wait for such a request, which has no outcome.
 func (m *Machine) Withdrawn(f cluster.Facts, w fence.Withdraw) (out effect.List) {
+	for _, x := range slices.Clone(m.awaited) {
+		if !m.cfg.Fencer.WouldRepeat(x.Target, x.Action) {
+			m.stopAwaiting(x.Target)
+			out.Add(effect.Control{In: control.Fenced{Target: x.Target, Action: x.Action, Reason: w.Reason}})
+		}
+	}
 	for _, id := range slices.Sorted(maps.Keys(m.requests)) {
 		client := m.requests[id].client
 		if client == 0 || id != w.ID && (w.ID != "" || w.Origin != f.Self) {
