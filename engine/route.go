@@ -171,7 +171,7 @@ func (e *Engine) changed(x replica.Changed) {
 	// Updates that waited for a view's sync are applied at once: x.New may lack a later goodbye.
 	e.controlIn(control.Changed{CIB: e.replica.Root(), Config: x.Config, Update: x.Update})
 	for _, node := range x.Update.Gone {
-		e.fencing.Recorded(e.facts(), node)
+		e.apply(e.fencing.Recorded(e.facts(), node))
 		e.controlIn(control.Fenced{Target: node, OK: true})
 	}
 	if x.Update.Quorate != nil {

@@ -15,6 +15,7 @@ import (
 	"mainstay/member"
 	"mainstay/replica"
 	"mainstay/ring"
+	"mainstay/takeover"
 )
 
 // fencer is a Fencer whose answers the test sets.
@@ -131,6 +132,19 @@ func TestWithdrawalEndsTheWaitForAnEarlierRequest(t *testing.T) {
 	sent(t, m.RequestForDC(f, rebootN3(), Race{}))
 	if out := m.Withdrawn(f, w); out != nil {
 		t.Errorf("after the DC has sent its own request: %+v", out)
+	}
+}
+
+// The fenced node may have drawn the traffic of an address that this node holds.
+func TestAddressesAreAnnouncedOnceAfterAFencing(t *testing.T) {
+	announce := effect.Takeover{In: takeover.Fenced{}}
+	m, _, f := afterLoss()
+	if out := m.Recorded(f, "n3"); !clustertest.Has(out, announce) {
+		t.Errorf("without an outcome: %+v", out)
+	}
+	out := m.Ended(f, fence.Outcome{ID: "a", Target: "n3", Action: "reboot", Origin: 2, OK: true})
+	if later := m.Recorded(f, "n3"); !clustertest.Has(out, announce) || later != nil {
+		t.Errorf("the outcome gives %+v, and its record %+v", out, later)
 	}
 }
 

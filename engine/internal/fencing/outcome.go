@@ -86,9 +86,14 @@ func (m *Machine) Confirmed(f cluster.Facts, node string) effect.List {
 }
 
 // Recorded notes that the CIB now shows a node as fenced.
-func (m *Machine) Recorded(f cluster.Facts, node string) {
+func (m *Machine) Recorded(f cluster.Facts, node string) (out effect.List) {
 	m.noteFenced(f, node)
-	m.unrecorded = slices.DeleteFunc(m.unrecorded, func(s success) bool { return s.node == node })
+	isOfNode := func(s success) bool { return s.node == node }
+	if !slices.ContainsFunc(m.unrecorded, isOfNode) { // a member that joined meanwhile has seen no outcome
+		out.Add(effect.Takeover{In: takeover.Fenced{}})
+	}
+	m.unrecorded = slices.DeleteFunc(m.unrecorded, isOfNode)
+	return out
 }
 
 // recordOff has a success recorded in the CIB. One member does that for all, because a member that
