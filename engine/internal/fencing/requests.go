@@ -114,6 +114,9 @@ type Race struct {
 	Unplugged   bool          // none of this node's links has a carrier
 }
 
+// dcClient is the client that the DC's requests name.
+const dcClient = "coordinator"
+
 // RequestForDC sends a request of the scheduler.
 func (m *Machine) RequestForDC(f cluster.Facts, x control.Fence, race Race) effect.List {
 	// The node was just fenced, and the record of that will end the DC's wait.
@@ -125,11 +128,11 @@ func (m *Machine) RequestForDC(f cluster.Facts, x control.Fence, race Race) effe
 		return nil
 	}
 	m.stopAwaiting(x.Target)
-	if m.cfg.Fencer.WouldRepeat(x.Target, x.Action) { // its outcome ends the DC's wait
+	if m.isUnderWay(f, x) { // its outcome ends the DC's wait
 		m.awaited = append(m.awaited, x)
 		return nil
 	}
-	r := m.newRequest(f, x, "coordinator")
+	r := m.newRequest(f, x, dcClient)
 	if x.Action == "on" {
 		m.requests[r.ID] = request{unfencing: &x}
 	}
@@ -139,6 +142,15 @@ func (m *Machine) RequestForDC(f cluster.Facts, x control.Fence, race Race) effe
 	}
 	m.sentWithoutQuorum = !f.CIBHasQuorum()
 	return effect.List{multicastRequest(r)}
+}
+
+// isUnderWay reports whether a request of the DC would only repeat a fencing: at the device, or, if
+// the DC has made the same request in this membership, in the history.
+func (m *Machine) isUnderWay(f cluster.Facts, x control.Fence) bool {
+	return m.cfg.Fencer.WouldRepeat(x.Target, x.Action) || m.anyPending(func(e fence.Event) bool {
+		return e.Target == x.Target && e.Action == x.Action && e.Origin == f.Self && e.Client == dcClient &&
+			m.requests[e.ID].ring == f.View.Ring.Seq
+	})
 }
 
 func (m *Machine) stopAwaiting(target string) {

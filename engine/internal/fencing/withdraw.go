@@ -57,7 +57,7 @@ func multicastWithdrawal(w fence.Withdraw) effect.Effect {
 // wait for such a request, which has no outcome.
 func (m *Machine) Withdrawn(f cluster.Facts, w fence.Withdraw) (out effect.List) {
 	for _, x := range slices.Clone(m.awaited) {
-		if !m.cfg.Fencer.WouldRepeat(x.Target, x.Action) {
+		if !m.isUnderWay(f, x) {
 			m.stopAwaiting(x.Target)
 			out.Add(effect.Control{In: control.Fenced{Target: x.Target, Action: x.Action, Reason: w.Reason}})
 		}

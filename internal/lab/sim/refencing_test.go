@@ -85,6 +85,9 @@ func TestSlowFencingIsNotReportedAsFailed(t *testing.T) {
 	if story := c.Story(); strings.Contains(story, "failed: stonith") || strings.Contains(story, "returned no result") {
 		t.Error(story)
 	}
+	if history := c.state["n3"].Fencing; len(history) != 1 {
+		t.Errorf("one reset is recorded as %+v", history)
+	}
 }
 
 // restartBystander waits until the fencing of n5 has begun, and restarts a daemon that has no part in it.
