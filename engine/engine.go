@@ -217,6 +217,10 @@ func (e *Engine) Step(now Time, in Input) []Effect {
 	unproven := len(e.replica.Unproven())
 	e.routeInput(in)
 	e.settle()
+	if e.fence.AwaitsWatchdog() { // quorum or a remote node's connection may have changed
+		e.fenceIn(fence.Tick{Wall: e.wall()})
+		e.settle()
+	}
 	if len(e.replica.Unproven()) != unproven {
 		e.published.outdated = true
 	}

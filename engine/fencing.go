@@ -9,6 +9,7 @@ import (
 	"mainstay/engine/internal/fencing"
 	"mainstay/engine/internal/loops"
 	"mainstay/engine/internal/message"
+	"mainstay/engine/internal/selffence"
 	"mainstay/fence"
 	"mainstay/member"
 	"mainstay/ops"
@@ -49,6 +50,7 @@ func (e *Engine) startFencing() {
 		Arming:    func(node string) fence.Arming { return e.selfFence.ArmingOf(e.facts(), node) },
 		StartedOn: func(device string) []member.NodeID { return fence.StartedOn(e.replica.Root(), device) },
 
+		Feeding:           func(node string) fence.Feeding { return selffence.FeedingOf(e.facts(), node) },
 		CheckWatchdogWait: func(node string) error { return e.selfFence.CheckWaitFor(e.facts(), node) }})
 	e.fence.Step(e.now.Mono, fencing.Completed(cfg.Fencing.Events, cfg.Fencing.Cleared))
 	e.fencing = fencing.New(fencing.Config{Fencer: e.fence, UUID: cfg.UUID, Started: e.now.Wall, Volatile: cfg.Forgetful})
@@ -84,6 +86,8 @@ func (e *Engine) fenceIn(in fence.Input) {
 			e.emit(Kill{ofFence | x.Tag})
 		case fence.SelfFence:
 			e.emit(Panic{x.Reason, x.Reboot})
+		case fence.Disconnect:
+			e.apply(e.remotes.Drop(e.facts(), x.Node))
 		case fence.Announce:
 			e.multicast(message.OfFencer(x.Message))
 		case fence.PoweredOff:

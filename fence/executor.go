@@ -48,6 +48,7 @@ type run struct {
 	tries   int           // of that
 	tag     uint64        // of the agent under way, 0 if none
 	expects time.Duration // until when a request may take it over; 0: it has had one
+	fed     Feeding       // not zero while the wait for a watchdog does not count
 
 	request   Request // kept for the history, in case the run outlives it
 	completes bool    // no later step is needed to fence the target
@@ -87,7 +88,7 @@ func (m *Machine) execute(now time.Duration, r *request, s step, wall int64) {
 	}
 	m.runs = append(m.runs, x)
 	if s.watchdog {
-		x.stage, x.due = delayed, now+s.limit+m.extension(s, r.Target)
+		m.beginWatchdogWait(now, x)
 		if r.Disarmed {
 			m.report(x, Attempted{Skip: true, Wall: wall, Output: "the node disarmed its watchdog when it left the cluster with resources still running: start its daemon again"})
 		}
@@ -152,13 +153,7 @@ func (m *Machine) hold(now time.Duration, x *run) {
 // awake ends a delay.
 func (m *Machine) awake(now time.Duration, x *run, wall int64) {
 	if x.step.watchdog {
-		a := Attempted{OK: true, Wall: wall}
-		if m.present(x.target) {
-			a.OK, a.Output = false, "the node is still a cluster member: its watchdog has not reset it"
-		} else if why := m.unarmed(x.step, x.target); why != "" { // it was back in between
-			a.OK, a.Skip, a.Output = false, true, why
-		}
-		m.report(x, a)
+		m.endWatchdogWait(x, wall)
 		return
 	}
 	x.stage = queued

@@ -296,6 +296,9 @@ func (m *Machine) begin(now time.Duration, r *request, s step, wall int64) {
 	if s.watchdog && m.nodeID(r.Target) == m.cfg.Self {
 		m.emit(SelfFence{Reason: fmt.Sprintf("this node must self-fence with its watchdog (requested by %s)", r.Client), Reboot: r.Action == "reboot"})
 	}
+	if s.watchdog && cutsOff(s.action) && m.nodeID(r.Target) == 0 && m.unarmed(s, r.Target) == "" {
+		m.emit(Disconnect{Node: r.Target})
+	}
 	if by == m.cfg.Self {
 		m.execute(now, r, s, wall)
 	}
@@ -554,6 +557,9 @@ func (m *Machine) drop(r *request) {
 // waited long enough for another.
 func (m *Machine) tick(now time.Duration, wall int64) {
 	for _, x := range slices.Clone(m.runs) {
+		if x.awaitsWatchdog() {
+			m.reviewWatchdogWait(now, x)
+		}
 		if x.stage == delayed && x.due <= now {
 			m.awake(now, x, wall)
 		}

@@ -29,6 +29,8 @@ type Config struct {
 	Arming func(node string) Arming
 	// CheckWatchdogWait returns the reason why this node must not wait for a node's watchdog. It may be nil.
 	CheckWatchdogWait func(node string) error
+	// Feeding tells whether a node may be feeding its watchdog now. It may be nil.
+	Feeding func(node string) Feeding
 	// StartedOn returns the members on which a device is started now. It may be nil.
 	StartedOn func(device string) []member.NodeID
 	// FencingLikely reports whether any partition may need the devices. It may be nil.

@@ -309,3 +309,31 @@ property stonith-watchdog-timeout=49s
 	l.succeeded(t)
 	l.bitten(t)
 }
+
+// TestRemoteWatchdogFailedStop fences a remote node whose connection is healthy.
+func TestRemoteWatchdogFailedStop(t *testing.T) {
+	g := openMachines(t, playground.Options{Nodes: 2, Plain: true})
+	g.equip(t, "modprobe softdog", g.Nodes()...)
+	g.complete(t)
+	if err := g.StopDaemon("node2"); err != nil {
+		t.Fatal(err)
+	}
+	g.does(t, "node1", "mainstay node remove node2")
+	g.does(t, "node2", "echo 'exec tail -f /dev/null' >>/etc/rc.local; sync")
+	g.does(t, "node2", "setsid mainstay remote --watchdog /dev/watchdog >/run/remote.log 2>&1 </dev/null &")
+	g.shows(t, "node2", "cat /run/remote.log", "watchdog armed")
+	g.load(t, `primitive watchdog stonith:fence_watchdog params pcmk_host_list="node1 node2"
+primitive node2 ocf:pacemaker:remote params reconnect_interval=600 op monitor interval=10
+primitive work ocf:pacemaker:Dummy
+location work-first work 10: node2
+property stonith-watchdog-timeout=49s
+`)
+	g.reaches(t, "the service on the remote node", func(s *ops.Status) bool {
+		return calm(s) && place(s, "work") == "node2"
+	})
+	l := g.lifeOf(t, "node2")
+	g.does(t, "node2", `sed -i '1a [ "$1" != stop ] || exit 1' /usr/lib/ocf/resource.d/pacemaker/Dummy`)
+	g.does(t, "node1", "crm_resource --ban -r work -N node2")
+	l.succeeded(t)
+	l.bitten(t)
+}

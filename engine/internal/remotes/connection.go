@@ -162,11 +162,16 @@ func (m *Machine) ForgetOverruled(f cluster.Facts, overruled []string) (out effe
 			continue
 		}
 		// The link may still be redialing, which a probe would report as a second connection.
-		params := []cib.Attr{{Name: agent.StayAttached, Value: "true"}}
-		out.Add(m.run(agent.Call{Name: agent.Connection(), Rsc: record.Rsc, Op: "stop", Params: params}, disconnecting))
+		out.Add(m.disconnect(record.Rsc))
 		out.Add(m.TakenOver(f, record.Rsc)...)
 	}
 	return out
+}
+
+// disconnect closes a link without a record, and without detaching its node.
+func (m *Machine) disconnect(node string) effect.Effect {
+	params := []cib.Attr{{Name: agent.StayAttached, Value: "true"}}
+	return m.run(agent.Call{Name: agent.Connection(), Rsc: node, Op: "stop", Params: params}, disconnecting)
 }
 
 // OperationBegins must precede every operation of this member's executor.

@@ -58,6 +58,16 @@ func (m *Machine) Lost(f cluster.Facts, node, addr, reason string) (out effect.L
 	return append(out, effect.Executor{In: lrm.Fail{Rsc: node, Reason: reason, Wall: f.Unix()}})
 }
 
+// Drop ends this member's connection to a node that is to be fenced by its watchdog. The node stays
+// attached, and so resets itself. The plan would not stop a healthy connection before the fencing.
+func (m *Machine) Drop(f cluster.Facts, node string) effect.List {
+	if c := m.connections[node]; !c.up || c.start == nil || containerOf(*c.start) != "" {
+		return nil
+	}
+	out := effect.List{m.disconnect(node)}
+	return append(out, m.Lost(f, node, "", "disconnected, so that its watchdog fences the node")...)
+}
+
 // isInMaintenance reports the DC's last verdict on a node. An older DC does not keep it current.
 func isInMaintenance(f cluster.Facts, node string) bool {
 	return f.Caps.RemoteLosses && f.RemoteState(node).Get(cib.InMaintenance) == "1"

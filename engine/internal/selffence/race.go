@@ -43,17 +43,11 @@ func (m *Machine) outlivesItsWait(peer, self string) bool {
 		(theirs.WatchdogTimeout == 0 || theirs.WatchdogTimeout+theirs.Extension > ours.WatchdogTimeout+ours.Extension)
 }
 
-// CheckWaitFor returns the reason why this node must not wait for the watchdog of an absent node, or nil.
+// CheckWaitFor returns the reason why this node must not wait for the watchdog of its absent peer, or nil.
 func (m *Machine) CheckWaitFor(f cluster.Facts, node string) error {
 	peer, isClusterNode := f.Conf.ByName(node)
 	switch {
-	case isClusterNode && f.View.Has(peer.ID):
-		return nil
-	case !f.Votes.Quorate:
-		// Only quorum here proves that the node has none, and so starves its watchdog.
-		return fmt.Errorf("this partition has no quorum, so %s may still be feeding its watchdog: "+
-			"power it off, and confirm the fencing", node)
-	case !f.Conf.Quorum.TwoNode || !isClusterNode:
+	case !f.Conf.Quorum.TwoNode || !isClusterNode || f.View.Has(peer.ID):
 		return nil
 	case !f.IsLost(peer.ID) && !f.IsDown(peer.ID):
 		// It starves its watchdog only if it has lost this node.
