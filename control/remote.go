@@ -81,12 +81,6 @@ func (c *Control) route(a *graph.Action, key Key) {
 	}
 }
 
-// IsConnected reports whether a member has a working connection to a remote node.
-func IsConnected(root *cib.Elem, node string) bool {
-	member := holder(root, node, "")
-	return member != "" && reached(historyOf(root, member, node))
-}
-
 // holder is a member whose connection to a remote node is made and has not failed since, the
 // likely one if it is so; "" if there is none.
 func holder(root *cib.Elem, node, likely string) string {

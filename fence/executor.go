@@ -48,7 +48,6 @@ type run struct {
 	tries   int           // of that
 	tag     uint64        // of the agent under way, 0 if none
 	expects time.Duration // until when a request may take it over; 0: it has had one
-	fed     Feeding       // not zero while the wait for a watchdog does not count
 
 	request   Request // kept for the history, in case the run outlives it
 	completes bool    // no later step is needed to fence the target
@@ -88,7 +87,7 @@ func (m *Machine) execute(now time.Duration, r *request, s step, wall int64) {
 	}
 	m.runs = append(m.runs, x)
 	if s.watchdog {
-		m.beginWatchdogWait(now, x)
+		x.stage, x.due = delayed, m.resetTime(now, s, r.Target)
 		if r.Disarmed {
 			m.report(x, Attempted{Skip: true, Wall: wall, Output: "the node disarmed its watchdog when it left the cluster with resources still running: start its daemon again"})
 		}

@@ -25,6 +25,7 @@ type Machine struct {
 	cleared  []Forget // the latest of each target
 	holds    holds
 	started  map[member.NodeID]time.Duration // when the members' daemons did
+	lastFed  map[string]time.Duration        // when the targets of requests could last feed their watchdogs
 	out      []Effect
 }
 
@@ -48,6 +49,8 @@ type request struct {
 	received time.Duration
 	progress progress
 	rejoined bool // its target is back, but a device may have the command
+
+	fed Feeding // why its wait for a watchdog does not count
 }
 
 // progress is what has happened in the current level and step of a request.
@@ -84,7 +87,8 @@ func New(cfg Config) *Machine {
 		cfg.Retries = 2
 	}
 	return &Machine{cfg: cfg, members: []member.NodeID{cfg.Self}, facts: map[agent.Name]*agent.Metadata{},
-		holds: holds{received: map[member.NodeID][]hold{}}, started: map[member.NodeID]time.Duration{}}
+		holds: holds{received: map[member.NodeID][]hold{}}, started: map[member.NodeID]time.Duration{},
+		lastFed: map[string]time.Duration{}}
 }
 
 // Step takes an input at a monotonic time and returns what is to be done.
@@ -233,7 +237,8 @@ func (m *Machine) budget(r *request) time.Duration {
 // whether the device knows the target, to wait, and to act.
 func (m *Machine) allowance(r *request, s step) time.Duration {
 	base, limit := s.device.delays(r.Target)
-	return s.askTime() + max(base, limit) + max(r.Delay, 0) + s.patience() + m.extension(s, r.Target) + grace
+	watchdog := m.extension(s, r.Target) + m.silence(s, r.Target)
+	return s.askTime() + max(base, limit) + max(r.Delay, 0) + s.patience() + watchdog + grace
 }
 
 // attempt lets the next executor of the present step try, or goes on to the
@@ -296,8 +301,8 @@ func (m *Machine) begin(now time.Duration, r *request, s step, wall int64) {
 	if s.watchdog && m.nodeID(r.Target) == m.cfg.Self {
 		m.emit(SelfFence{Reason: fmt.Sprintf("this node must self-fence with its watchdog (requested by %s)", r.Client), Reboot: r.Action == "reboot"})
 	}
-	if s.watchdog && cutsOff(s.action) && m.nodeID(r.Target) == 0 && m.unarmed(s, r.Target) == "" {
-		m.emit(Disconnect{Node: r.Target})
+	if r.awaitsWatchdog() {
+		m.beginWatchdogWait(now, r, s)
 	}
 	if by == m.cfg.Self {
 		m.execute(now, r, s, wall)
@@ -556,10 +561,12 @@ func (m *Machine) drop(r *request) {
 // tick ends waits: of this node as an executor, and as the origin that has
 // waited long enough for another.
 func (m *Machine) tick(now time.Duration, wall int64) {
-	for _, x := range slices.Clone(m.runs) {
-		if x.awaitsWatchdog() {
-			m.reviewWatchdogWait(now, x)
+	for _, r := range m.requests {
+		if r.awaitsWatchdog() {
+			m.reviewWatchdogWait(now, r)
 		}
+	}
+	for _, x := range slices.Clone(m.runs) {
 		if x.stage == delayed && x.due <= now {
 			m.awake(now, x, wall)
 		}

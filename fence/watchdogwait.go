@@ -7,7 +7,8 @@ import (
 )
 
 // Nothing reports that a watchdog has fired. A wait for one therefore counts only from the last
-// moment at which its node could still feed it.
+// moment at which its node could still feed it. All members follow that, because the origin has to
+// extend its patience, and any of them may be the next executor.
 
 // Feeding is what this node knows about a node's watchdog. The zero value says that it is not fed.
 type Feeding struct {
@@ -15,7 +16,11 @@ type Feeding struct {
 	Reason string
 	// Undecided says that this node's quorum is about to be decided. A wait then neither begins nor ends.
 	Undecided bool
+	// Recent says that a remote node may have been connected until now.
+	Recent bool
 }
+
+func (f Feeding) stopsClock() bool { return f.Reason != "" || f.Undecided }
 
 // Disconnect asks this node to drop its connection to a remote node, if it has one, so that the
 // watchdog resets that node.
@@ -23,45 +28,91 @@ type Disconnect struct{ Node string }
 
 func (Disconnect) effect() {}
 
-// undecidedPause is by how much the end of a wait is put off at a time.
-const undecidedPause = 100 * time.Millisecond
+const (
+	// remoteSilence is how long a remote node must have been without contact when remoteReset
+	// begins. A connection has been silent for that long when it counts as lost.
+	remoteSilence = 5 * time.Second
+	// undecidedPause is by how much the end of a wait is put off at a time.
+	undecidedPause = 100 * time.Millisecond
+)
 
-// AwaitsWatchdog reports whether this node is waiting for a watchdog. If so, the machine needs a Tick
+// AwaitsWatchdog reports whether a request is waiting for a watchdog. If so, the machine needs a Tick
 // whenever the result of Config.Feeding may have changed.
-func (m *Machine) AwaitsWatchdog() bool { return slices.ContainsFunc(m.runs, (*run).awaitsWatchdog) }
-
-func (x *run) awaitsWatchdog() bool { return x.step.watchdog && x.stage == delayed }
-
-func (m *Machine) feeding(x *run) Feeding {
-	if m.cfg.Feeding == nil || !cutsOff(x.step.action) {
-		return Feeding{}
-	}
-	return m.cfg.Feeding(x.target)
+func (m *Machine) AwaitsWatchdog() bool {
+	return slices.ContainsFunc(m.requests, (*request).awaitsWatchdog)
 }
 
-// beginWatchdogWait gives a run its whole wait, from now on.
-func (m *Machine) beginWatchdogWait(now time.Duration, x *run) {
-	x.stage, x.due, x.fed = delayed, now+x.step.limit+m.extension(x.step, x.target), m.feeding(x)
+func (r *request) awaitsWatchdog() bool {
+	s := r.plan[r.level][r.step]
+	return s.watchdog && cutsOff(s.action)
+}
+
+func (m *Machine) feeding(node string) Feeding {
+	if m.cfg.Feeding == nil {
+		return Feeding{}
+	}
+	return m.cfg.Feeding(node)
+}
+
+// beginWatchdogWait notes whether the wait counts from now on, and has a remote node disconnected.
+func (m *Machine) beginWatchdogWait(now time.Duration, r *request, s step) {
+	if r.fed = m.feeding(r.Target); r.fed != (Feeding{}) {
+		m.lastFed[r.Target] = now
+	}
+	if m.nodeID(r.Target) == 0 && m.unarmed(s, r.Target) == "" {
+		m.emit(Disconnect{Node: r.Target})
+	}
+}
+
+// silence is the part of a wait that a remote node's silence before it can make up for.
+func (m *Machine) silence(s step, target string) time.Duration {
+	if !s.watchdog || m.nodeID(target) != 0 {
+		return 0
+	}
+	return remoteSilence
+}
+
+// resetTime is when the watchdog must have fired, if the wait counts from now on.
+func (m *Machine) resetTime(now time.Duration, s step, target string) time.Duration {
+	if fed, known := m.lastFed[target]; known {
+		now = max(now, fed+m.silence(s, target))
+	}
+	return now + s.limit + m.extension(s, target)
 }
 
 // reviewWatchdogWait restarts a wait when its target can no longer feed the watchdog.
-func (m *Machine) reviewWatchdogWait(now time.Duration, x *run) {
-	switch f := m.feeding(x); {
+func (m *Machine) reviewWatchdogWait(now time.Duration, r *request) {
+	moveEnd := func(to time.Duration) {
+		for _, x := range m.runs {
+			if x.id == r.ID && x.stage == delayed {
+				x.due = max(x.due, to)
+			}
+		}
+	}
+	switch f, s := m.feeding(r.Target), r.plan[r.level][r.step]; {
 	case f.Reason != "":
-		x.fed = f
+		r.fed, m.lastFed[r.Target] = f, now
 	case f.Undecided:
-		x.due = max(x.due, now+undecidedPause)
-	case x.fed != Feeding{}:
-		m.beginWatchdogWait(now, x)
+		moveEnd(now + undecidedPause)
+	case r.fed.stopsClock():
+		r.fed, m.lastFed[r.Target] = Feeding{}, now
+		moveEnd(m.resetTime(now, s, r.Target))
+		if r.patient > 0 {
+			r.patient, r.expires = now+m.allowance(r, s), now+m.budget(r)
+		}
 	}
 }
 
 // endWatchdogWait reports whether the watchdog must have fired.
 func (m *Machine) endWatchdogWait(x *run, wall int64) {
 	a := Attempted{OK: true, Wall: wall}
+	var fed string
+	if r := m.find(x.id); r != nil {
+		fed = r.fed.Reason
+	}
 	if m.present(x.target) {
 		a.OK, a.Output = false, "the node is still a cluster member: its watchdog has not reset it"
-	} else if why := cmp.Or(x.fed.Reason, m.unarmed(x.step, x.target)); why != "" {
+	} else if why := cmp.Or(fed, m.unarmed(x.step, x.target)); why != "" {
 		a.OK, a.Skip, a.Output = false, true, why
 	}
 	m.report(x, a)

@@ -209,7 +209,11 @@ func (x *connection) close() {
 	}
 	was := x.state
 	if x.state = closed; was == linked && x.post().life == x.executor {
-		x.Break()
+		if w, noticed := x.from.world, x.heard+remote.Silence; !x.passes() && w.Now < noticed {
+			w.after(noticed-w.Now, x.Break) // the close is lost
+		} else {
+			x.Break()
+		}
 	}
 	x.endMonitors()
 }

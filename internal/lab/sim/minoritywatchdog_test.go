@@ -31,17 +31,21 @@ func isolateIdleNode(t *testing.T, seed uint64, policy string) *Cluster {
 }
 
 // The target has quorum, and feeds its watchdog until n2 changes sides near the end of the wait.
-func TestNodeWithoutQuorumDoesNotWaitForAWatchdog(t *testing.T) {
+func TestWaitForAWatchdogDoesNotCountWithoutQuorum(t *testing.T) {
 	eachSeed(t, func(t *testing.T, seed uint64) {
 		c := isolateIdleNode(t, seed, "freeze")
-		var replies []engine.Reply
-		c.Ask("n1", ops.Fence{Node: "n3", Action: "reboot"}, func(r engine.Reply) { replies = append(replies, r) })
+		answered, n3 := false, c.Machine("n3")
+		c.Ask("n1", ops.Fence{Node: "n3", Action: "reboot"}, func(r engine.Reply) {
+			if answered = true; r.Err == nil && n3.powered && n3.boots == 1 {
+				t.Error("n3 counts as fenced, but was not reset")
+			}
+		})
 		c.Run(c.Now + 55*time.Second)
 		c.Inject(cutBetween("n2", "n3"))
 		c.Repair(cutBetween("n1", "n2"))
 		c.Run(c.Now + 2*time.Minute)
-		if len(replies) != 1 || replies[0].Err == nil {
-			t.Errorf("the operator was told %+v", replies)
+		if !answered {
+			t.Error("the operator got no answer")
 		}
 		if at := c.Agents.Owners("db"); len(at) != 1 || at[0] == "n3" || len(c.Broken()) > 0 {
 			t.Errorf("db runs on %v; broken: %v\n%s", at, c.Broken(), c.Story())
