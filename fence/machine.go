@@ -25,7 +25,6 @@ type Machine struct {
 	cleared  []Forget // the latest of each target
 	holds    holds
 	started  map[member.NodeID]time.Duration // when the members' daemons did
-	lastFed  map[string]time.Duration        // when the targets of requests could last feed their watchdogs
 	out      []Effect
 }
 
@@ -87,8 +86,7 @@ func New(cfg Config) *Machine {
 		cfg.Retries = 2
 	}
 	return &Machine{cfg: cfg, members: []member.NodeID{cfg.Self}, facts: map[agent.Name]*agent.Metadata{},
-		holds: holds{received: map[member.NodeID][]hold{}}, started: map[member.NodeID]time.Duration{},
-		lastFed: map[string]time.Duration{}}
+		holds: holds{received: map[member.NodeID][]hold{}}, started: map[member.NodeID]time.Duration{}}
 }
 
 // Step takes an input at a monotonic time and returns what is to be done.
@@ -237,8 +235,7 @@ func (m *Machine) budget(r *request) time.Duration {
 // whether the device knows the target, to wait, and to act.
 func (m *Machine) allowance(r *request, s step) time.Duration {
 	base, limit := s.device.delays(r.Target)
-	watchdog := m.extension(s, r.Target) + m.silence(s, r.Target)
-	return s.askTime() + max(base, limit) + max(r.Delay, 0) + s.patience() + watchdog + grace
+	return s.askTime() + max(base, limit) + max(r.Delay, 0) + s.patience() + m.extension(s, r.Target) + grace
 }
 
 // attempt lets the next executor of the present step try, or goes on to the
@@ -302,7 +299,7 @@ func (m *Machine) begin(now time.Duration, r *request, s step, wall int64) {
 		m.emit(SelfFence{Reason: fmt.Sprintf("this node must self-fence with its watchdog (requested by %s)", r.Client), Reboot: r.Action == "reboot"})
 	}
 	if r.awaitsWatchdog() {
-		m.beginWatchdogWait(now, r, s)
+		m.beginWatchdogWait(r, s)
 	}
 	if by == m.cfg.Self {
 		m.execute(now, r, s, wall)

@@ -202,9 +202,10 @@ func (p *planner) step(d Device, action string) step {
 	return s
 }
 
-// remoteReset is how long it may take until the watchdog of a lost remote node has surely
-// reset it; internal/adapter/remote has the arithmetic.
-const remoteReset = 12 * time.Second
+// remoteReset is how long after its last contact the watchdog of a remote node has surely reset it;
+// internal/adapter/remote has the arithmetic. The silence before the wait does not count, because a
+// connection that was dropped has had none, and a new daemon cannot tell that from a lost one.
+const remoteReset = 17 * time.Second
 
 func (p *planner) watchdog(action string) step {
 	s := step{device: Device{ID: watchdogDevice}, action: action, limit: p.setup.Watchdog, watchdog: true}

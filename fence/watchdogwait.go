@@ -8,7 +8,7 @@ import (
 
 // Nothing reports that a watchdog has fired. A wait for one therefore counts only from the last
 // moment at which its node could still feed it. All members follow that, because the origin has to
-// extend its patience, and any of them may be the next executor.
+// extend its patience.
 
 // Feeding is what this node knows about a node's watchdog. The zero value says that it is not fed.
 type Feeding struct {
@@ -16,11 +16,7 @@ type Feeding struct {
 	Reason string
 	// Undecided says that this node's quorum is about to be decided. A wait then neither begins nor ends.
 	Undecided bool
-	// Recent says that a remote node may have been connected until now.
-	Recent bool
 }
-
-func (f Feeding) stopsClock() bool { return f.Reason != "" || f.Undecided }
 
 // Disconnect asks this node to drop its connection to a remote node, if it has one, so that the
 // watchdog resets that node.
@@ -28,13 +24,8 @@ type Disconnect struct{ Node string }
 
 func (Disconnect) effect() {}
 
-const (
-	// remoteSilence is how long a remote node must have been without contact when remoteReset
-	// begins. A connection has been silent for that long when it counts as lost.
-	remoteSilence = 5 * time.Second
-	// undecidedPause is by how much the end of a wait is put off at a time.
-	undecidedPause = 100 * time.Millisecond
-)
+// undecidedPause is by how much the end of a wait is put off at a time.
+const undecidedPause = 100 * time.Millisecond
 
 // AwaitsWatchdog reports whether a request is waiting for a watchdog. If so, the machine needs a Tick
 // whenever the result of Config.Feeding may have changed.
@@ -55,28 +46,15 @@ func (m *Machine) feeding(node string) Feeding {
 }
 
 // beginWatchdogWait notes whether the wait counts from now on, and has a remote node disconnected.
-func (m *Machine) beginWatchdogWait(now time.Duration, r *request, s step) {
-	if r.fed = m.feeding(r.Target); r.fed != (Feeding{}) {
-		m.lastFed[r.Target] = now
-	}
+func (m *Machine) beginWatchdogWait(r *request, s step) {
+	r.fed = m.feeding(r.Target)
 	if m.nodeID(r.Target) == 0 && m.unarmed(s, r.Target) == "" {
 		m.emit(Disconnect{Node: r.Target})
 	}
 }
 
-// silence is the part of a wait that a remote node's silence before it can make up for.
-func (m *Machine) silence(s step, target string) time.Duration {
-	if !s.watchdog || m.nodeID(target) != 0 {
-		return 0
-	}
-	return remoteSilence
-}
-
 // resetTime is when the watchdog must have fired, if the wait counts from now on.
 func (m *Machine) resetTime(now time.Duration, s step, target string) time.Duration {
-	if fed, known := m.lastFed[target]; known {
-		now = max(now, fed+m.silence(s, target))
-	}
 	return now + s.limit + m.extension(s, target)
 }
 
@@ -91,11 +69,11 @@ func (m *Machine) reviewWatchdogWait(now time.Duration, r *request) {
 	}
 	switch f, s := m.feeding(r.Target), r.plan[r.level][r.step]; {
 	case f.Reason != "":
-		r.fed, m.lastFed[r.Target] = f, now
+		r.fed = f
 	case f.Undecided:
 		moveEnd(now + undecidedPause)
-	case r.fed.stopsClock():
-		r.fed, m.lastFed[r.Target] = Feeding{}, now
+	case r.fed != Feeding{}:
+		r.fed = f
 		moveEnd(m.resetTime(now, s, r.Target))
 		if r.patient > 0 {
 			r.patient, r.expires = now+m.allowance(r, s), now+m.budget(r)

@@ -35,7 +35,7 @@ func FeedingOf(f cluster.Facts, node string) fence.Feeding {
 		reason := "this partition has no quorum, so " + node + " may be feeding its watchdog"
 		return fence.Feeding{Reason: reason + remedy}
 	}
-	return fence.Feeding{Recent: !isClusterNode && f.RemoteState(node).Get(cib.ConnectionLost) == ""}
+	return fence.Feeding{}
 }
 
 // isConnected reports whether a cluster node's records show a working connection to a remote node.

@@ -6,15 +6,15 @@ import (
 )
 
 // A remote node without a fence device can have a watchdog instead. The members then take it
-// for reset some time after they lost it: twelve seconds at least (fence.remoteReset), which
-// begin no sooner than five seconds after the last word between the two. It is surely reset
+// for reset some time after they lost it: seventeen seconds at least (fence.remoteReset), which
+// begin no sooner than the last word between the two. It is surely reset
 // by then: it is fed for at most eight seconds after that word (a link is broken after three
 // of silence), is reset one timeout later, and another one later if this process was started
 // anew in between.
 //
 // A stall tolerance T adds T to the members' wait (fence.Arming.Extension), and less than T + 2 s
 // to the device's timeout. A new process arms it without that, so the reset comes within
-// 8 + (3 + T + 2) + 3 s of the last word, and the members act after 5 + 12 + T s. If the member
+// 8 + (3 + T + 2) + 3 s of the last word, and the members act after 17 + T s. If the member
 // with the connection hangs, the next one connects after T and has 10 s to spare.
 const (
 	resetAfter = 3 * time.Second          // without food

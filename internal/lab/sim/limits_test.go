@@ -137,7 +137,7 @@ func TestRemoteFollowsTolerance(t *testing.T) {
 		wantResets(t, c, "n1")
 		c.outpostNamed["far"].silent = true
 		c.Machine("far").troubled()
-		c.Run(c.Now + 2*tolerance + 20*time.Second)
+		c.Run(c.Now + 2*tolerance + 25*time.Second)
 		wantResets(t, c, "n1", "far")
 	}
 }

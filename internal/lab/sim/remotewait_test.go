@@ -54,6 +54,18 @@ func TestWaitAfterADroppedConnectionCoversTheLatestReset(t *testing.T) {
 	}
 }
 
+// The restart ends n1's request, and its next daemon waits for the DC's without having seen the drop.
+func TestNewDaemonAllowsForADroppedConnection(t *testing.T) {
+	c := remoteHeldByN2(t, "reconnect_interval", "600s")
+	c.outpostNamed["far"].silent = true
+	c.Machine("far").troubled()
+	c.Ask("n1", ops.Fence{Node: "far", Action: "reboot"}, func(engine.Reply) {})
+	c.Run(c.Now + 100*time.Millisecond)
+	c.Machine("n1").KillDaemon()
+	c.Machine("n1").StartDaemon()
+	wantRecoveryWithin(t, c, 40*time.Second)
+}
+
 // A migrate_to that ends just after the loss was recorded does not show that the node is connected.
 func TestDeadRemoteNodeIsFencedWhileItsConnectionMoves(t *testing.T) {
 	for at := 12172 * time.Millisecond; at <= 12178*time.Millisecond; at += time.Millisecond {
@@ -107,5 +119,5 @@ func TestCleanupDoesNotProlongTheWaitForARemoteNode(t *testing.T) {
 	c := remoteHeldByN2(t)
 	c.Inject(Fault{Kind: Dead, Node: "far"})
 	c.after(testTolerance+16*time.Second, func() { c.wish(Wish{Kind: Cleanup, Resource: "far", By: "n3"}) })
-	wantRecoveryWithin(t, c, 35*time.Second)
+	wantRecoveryWithin(t, c, 40*time.Second)
 }
