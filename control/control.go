@@ -517,7 +517,7 @@ func (c *Control) begin(j *job, res *sched.Result, stale func(*graph.Action) boo
 	if stale == nil {
 		res = c.addOwedNotifications(res)
 	}
-	res = fenceHoldersFirst(j.root, c.cfg.Name, c.leaveAfterNotifications(res))
+	res = c.fencePeersFirst(c.leaveAfterNotifications(res))
 	c.number++
 	c.failed, c.basis, c.trigger = nil, j.basis, ""
 	res.Graph.ID = c.number

@@ -1,44 +1,52 @@
 package control
 
 import (
+	"maps"
 	"slices"
 
-	"mainstay/cib"
 	"mainstay/fence"
 	"mainstay/graph"
 	"mainstay/sched"
 )
 
-// fenceHoldersFirst exempts some nodes from concurrent-fencing=false. The wait for a remote node's
-// watchdog does not count until the lost member that was connected to it is fenced, so the fencing of
-// that member must not be queued behind it.
-func fenceHoldersFirst(root *cib.Elem, dc string, res *sched.Result) *sched.Result {
-	fencings := map[int]string{}
+// fencePeersFirst keeps concurrent-fencing=false from queuing a cluster node behind a remote node.
+// The wait for a remote node's watchdog does not count until the lost cluster nodes are fenced.
+func (c *Control) fencePeersFirst(res *sched.Result) *sched.Result {
+	isFencing := func(a *graph.Action) bool { return a.Kind == graph.Cluster && a.Task == "stonith" }
+	remotes := map[int]*graph.Action{}
 	for _, a := range res.Graph.Actions {
-		if a.Kind == graph.Cluster && a.Task == "stonith" {
-			fencings[a.ID] = a.Node
+		if isFencing(a) && a.Node != c.cfg.Name && !c.isPeer(a.Node) {
+			remotes[a.ID] = a
 		}
 	}
-	if len(fencings) < 2 {
+	if len(remotes) == 0 {
 		return res
 	}
-	setup := fence.FromCIB(root)
-	feedsAnyTarget := func(member string) bool {
-		for _, node := range fencings { //order: any match will do
-			if isRemote(root, node) && reached(historyOf(root, member, node)) && setup.NeedsWatchdog(node) {
-				return true
-			}
-		}
-		return false
+	setup := fence.FromCIB(c.root)
+	needsWatchdog := func(a *graph.Action) bool { return setup.NeedsWatchdog(a.Node) }
+	if setup.Watchdog == 0 || !slices.ContainsFunc(slices.Collect(maps.Values(remotes)), needsWatchdog) {
+		return res
 	}
 	g, changed := *res.Graph, *res
 	g.Actions, changed.Graph = slices.Clone(g.Actions), &g
 	for i, a := range g.Actions {
-		if setup.Watchdog != 0 && fencings[a.ID] != "" && a.Node != dc && feedsAnyTarget(a.Node) {
+		if isFencing(a) && c.isPeer(a.Node) {
 			first := *a
-			first.Inputs = slices.DeleteFunc(slices.Clone(a.Inputs), func(id int) bool { return fencings[id] != "" })
-			g.Actions[i] = &first
+			first.Inputs, g.Actions[i] = bypass(a.Inputs, remotes), &first
 		}
 	}
 	return &changed
+}
+
+// bypass replaces each input that is one of the given actions by that action's own inputs.
+func bypass(inputs []int, actions map[int]*graph.Action) (out []int) {
+	for _, id := range inputs {
+		if a := actions[id]; a != nil {
+			out = append(out, bypass(a.Inputs, actions)...)
+		} else {
+			out = append(out, id)
+		}
+	}
+	slices.Sort(out)
+	return slices.Compact(out)
 }

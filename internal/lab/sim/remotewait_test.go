@@ -121,3 +121,36 @@ func TestCleanupDoesNotProlongTheWaitForARemoteNode(t *testing.T) {
 	c.after(testTolerance+16*time.Second, func() { c.wish(Wish{Kind: Cleanup, Resource: "far", By: "n3"}) })
 	wantRecoveryWithin(t, c, 40*time.Second)
 }
+
+// The cleanup removes the failure, but leaves the record of the failed migrate_from.
+func TestCleanupOfAFailedMoveDoesNotBlockTheFencing(t *testing.T) {
+	c := remoteHeldByN2(t)
+	c.Inject(Fault{Kind: Dead, Node: "far"})
+	c.after(time.Second, func() { c.wish(Wish{Kind: Standby, Node: "n2", By: "n3"}) })
+	c.after(30*time.Second, func() { c.wish(Wish{Kind: Cleanup, Resource: "far", By: "n3"}) })
+	wantRecoveryWithin(t, c, time.Minute)
+}
+
+// The restarted daemons have no record of n2, which goes on feeding the watchdog until it is fenced.
+func TestWaitForARemoteNodeFollowsStartupFencing(t *testing.T) {
+	for _, concurrent := range []string{"true", "false"} {
+		root := adding(watchdogCIB("far"), "resources", remoteNode("far")+device("switch", "n1 n2 n3")+
+			`<primitive id="dog" class="stonith" type="fence_watchdog">`+
+			pairs("instance_attributes", "dog-p", "pcmk_host_list", "far")+`</primitive>`)
+		root = adding(root, "constraints", `<rsc_location id="ban-1" rsc="far" node="n1" score="-INFINITY"/>`+
+			`<rsc_location id="ban-3" rsc="far" node="n3" score="-INFINITY"/>`)
+		c := bootQuiet(t, 1, Options{Nodes: 3, Remotes: []string{"far"}, Tolerance: testTolerance, CIB: root})
+		c.Edit("n1", func(error) {}, propertyEdit("no-quorum-policy", "freeze"))
+		c.Edit("n1", func(error) {}, propertyEdit("concurrent-fencing", concurrent))
+		c.Run(c.Now + 3*time.Second)
+		c.Inject(Fault{Kind: DeviceSlow, Times: -1, By: 15 * time.Second})
+		for _, n := range []string{"n1", "n3"} {
+			c.Inject(cutBetween("n2", n))
+			c.Inject(cutBetween("far", n))
+			c.Inject(Fault{Kind: DaemonKill, Node: n})
+		}
+		c.Repair(Fault{Kind: DaemonKill, Node: "n1"})
+		c.Repair(Fault{Kind: DaemonKill, Node: "n3"})
+		wantRecoveryWithin(t, c, 2*time.Minute)
+	}
+}
