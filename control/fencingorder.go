@@ -24,6 +24,7 @@ func (c *Control) fencePeersFirst(res *sched.Result) *sched.Result {
 	}
 	setup := fence.FromCIB(c.root)
 	needsWatchdog := func(a *graph.Action) bool { return setup.NeedsWatchdog(a.Node) }
+	//order: any match will do
 	if setup.Watchdog == 0 || !slices.ContainsFunc(slices.Collect(maps.Values(remotes)), needsWatchdog) {
 		return res
 	}
