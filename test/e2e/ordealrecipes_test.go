@@ -106,7 +106,9 @@ test $(crm_attribute -N $(hostname) -n master-db -l reboot -Gq) = 100`
 
 func newGaleraRecipe() ordealRecipe {
 	r := newMySQLRecipe(galera)
-	r.crm += `primitive db-ip ocf:heartbeat:IPaddr2 params ip=` + r.address + ` cidr_netmask=24 op monitor interval=10
+	// All nodes suit the address equally. Without stickiness, a plan may move it, as in Pacemaker.
+	r.crm += `primitive db-ip ocf:heartbeat:IPaddr2 params ip=` + r.address + ` cidr_netmask=24 op monitor interval=10 \
+  meta resource-stickiness=100
 colocation db-ip-with-server inf: db-ip db-clone:Promoted
 `
 	r.create = `mariadb -e "create database rehearsal; create table rehearsal.line (id int primary key);
