@@ -43,11 +43,18 @@ func findConnection(f cluster.Facts, remote string) string {
 			if isConnected(f, n.ID, remote) {
 				return remote + " is still connected, so its watchdog does not reset it" + confirmRemedy
 			}
-		case f.IsLost(n.ID), !f.IsDown(n.ID) && option.StartupFencing.Get(cib.Options(f.CIB, f.Wall)):
+		case f.IsLost(n.ID), awaitsStartupFencing(f, n.ID):
 			return remote + " may still be connected to " + n.Name + ", which has not been fenced"
 		}
 	}
 	return ""
+}
+
+// awaitsStartupFencing reports whether the DC fences an absent node that it has not seen. A node that
+// has never joined is not in the CIB, and so has had no connection either.
+func awaitsStartupFencing(f cluster.Facts, id member.NodeID) bool {
+	return !f.IsDown(id) && f.CIB.Path("configuration", "nodes").ChildID("node", id.String()) != nil &&
+		option.StartupFencing.Get(cib.Options(f.CIB, f.Wall))
 }
 
 // isConnected reports whether a member's records of a connection end with a success.

@@ -154,3 +154,20 @@ func TestWaitForARemoteNodeFollowsStartupFencing(t *testing.T) {
 		wantRecoveryWithin(t, c, 2*time.Minute)
 	}
 }
+
+// n3 is only in cluster.conf, so nobody fences it.
+func TestWaitForARemoteNodeIgnoresANodeThatNeverJoined(t *testing.T) {
+	root := adding(watchdogCIB("far"), "resources", remoteNode("far")+device("switch", "n1 n2 n3")+
+		`<primitive id="dog" class="stonith" type="fence_watchdog">`+
+		pairs("instance_attributes", "dog-p", "pcmk_host_list", "far")+`</primitive>`)
+	c := newTest(t, 1, Options{Nodes: 3, Remotes: []string{"far"}, Tolerance: testTolerance, CIB: root})
+	c.outpostNamed["far"].guarded = true
+	for _, name := range []string{"n1", "n2", "far"} {
+		c.Machine(name).PowerOn()
+	}
+	if c.Run(c.Now + 2*time.Minute); !slices.Equal(c.Agents.Owners("app"), []string{"far"}) {
+		t.Fatalf("app runs on %v", c.Agents.Owners("app"))
+	}
+	c.Inject(Fault{Kind: Dead, Node: "far"})
+	wantRecoveryWithin(t, c, time.Minute)
+}
