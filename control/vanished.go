@@ -29,7 +29,8 @@ func Corrections(root *cib.Elem) replica.Update { return listCorrections(root, r
 
 // listCorrections takes the CIB as it is stored, and with what only this DC knows.
 func listCorrections(stored, known *cib.Elem) replica.Update {
-	attributes := slices.Concat(vanished(stored), lateJoiners(stored), listInterruptedDrains(known))
+	attributes := slices.Concat(vanished(stored), maskTerminate(stored), lateJoiners(stored),
+		listInterruptedDrains(known))
 	return replica.Update{Attributes: attributes,
 		Erasures: slices.Concat(recovered(known), findSuperseded(known), reduceLeftBehind(known))}
 }
@@ -61,9 +62,34 @@ func vanished(root *cib.Elem) []replica.Attribute {
 	var out []replica.Attribute
 	for ns := range root.Child("status").Named("node_state") {
 		name := ns.Get("uname")
-		if ns.Get("in_ccm") == "false" && ns.Get("expected") == "member" && transient(root, name, "shutdown") != "" {
+		if hasVanished(ns) && transient(root, name, "shutdown") != "" {
 			out = append(out, replica.Attribute{Node: name, Name: "shutdown", Delete: true})
 		}
 	}
 	return out
+}
+
+// maskTerminate overrides the terminate attribute of nodes that have vanished. The scheduler, as
+// Pacemaker's, takes such a node for fenced already, although it may only be cut off.
+func maskTerminate(root *cib.Elem) []replica.Attribute {
+	var out []replica.Attribute
+	conf := root.Child("configuration")
+	facts := cib.Facts{Find: cib.Finder(conf)}
+	isTerminate := func(p cib.Pair) bool { return p.Name == "terminate" }
+	for ns := range root.Child("status").Named("node_state") {
+		if !hasVanished(ns) {
+			continue
+		}
+		name := ns.Get("uname")
+		permanent := facts.Pairs(conf.Child("nodes").ChildID("node", ns.ID()), "instance_attributes")
+		if transient(root, name, "terminate") != "" || slices.ContainsFunc(permanent, isTerminate) {
+			out = append(out, replica.Attribute{Node: name, Name: "terminate", Value: "false"})
+		}
+	}
+	return out
+}
+
+// hasVanished reports whether a <node_state> is that of a member that left without shutting down.
+func hasVanished(ns *cib.Elem) bool {
+	return ns.Get("in_ccm") == "false" && ns.Get("expected") == "member"
 }
