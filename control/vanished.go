@@ -73,20 +73,29 @@ func vanished(root *cib.Elem) []replica.Attribute {
 // Pacemaker's, takes such a node for fenced already, although it may only be cut off.
 func maskTerminate(root *cib.Elem) []replica.Attribute {
 	var out []replica.Attribute
-	conf := root.Child("configuration")
-	facts := cib.Facts{Find: cib.Finder(conf)}
-	isTerminate := func(p cib.Pair) bool { return p.Name == "terminate" }
 	for ns := range root.Child("status").Named("node_state") {
 		if !hasVanished(ns) {
 			continue
 		}
-		name := ns.Get("uname")
-		permanent := facts.Pairs(conf.Child("nodes").ChildID("node", ns.ID()), "instance_attributes")
-		if transient(root, name, "terminate") != "" || slices.ContainsFunc(permanent, isTerminate) {
-			out = append(out, replica.Attribute{Node: name, Name: "terminate", Value: "false"})
+		mask := func(set string) {
+			out = append(out, replica.Attribute{Node: ns.Get("uname"), Set: set, Name: "terminate", Value: "false"})
+		}
+		// A needless override is harmless, so rules and references are not resolved.
+		if mentionsTerminate(root.Path("configuration", "nodes")) {
+			mask("")
+		}
+		for set := range ns.Child("transient_attributes").Named("instance_attributes") {
+			if mentionsTerminate(set) {
+				mask(set.ID())
+			}
 		}
 	}
 	return out
+}
+
+func mentionsTerminate(top *cib.Elem) bool {
+	isOther := func(e *cib.Elem) bool { return e.Name() != "nvpair" || e.Get("name") != "terminate" }
+	return !top.Walk(isOther)
 }
 
 // hasVanished reports whether a <node_state> is that of a member that left without shutting down.

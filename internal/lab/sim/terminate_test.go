@@ -31,11 +31,26 @@ func terminateForever(c *Cluster) {
 		`<node id="3">`+pairs("instance_attributes", "t", "terminate", "true")+`</node>`))
 }
 
+func terminateByRule(c *Cluster) {
+	c.Edit("n1", func(error) {}, edit(cib.OpModify, "nodes", `<node id="3"><instance_attributes id="t">
+		<rule id="r"><expression id="e" attribute="#uname" operation="eq" value="n3"/></rule>
+		<nvpair id="v" name="terminate" value="true"/></instance_attributes></node>`))
+}
+
+// The later of two sets takes precedence.
+func terminateInSecondSet(c *Cluster) {
+	c.Ask("n1", ops.SetAttribute{Node: "n3", Name: "other", Value: "1"}, func(engine.Reply) {
+		c.Ask("n1", ops.SetAttribute{Node: "n3", Set: "own", Name: "terminate", Value: "true"}, func(engine.Reply) {})
+	})
+}
+
 // A lost node that stays unfenced blocks the watchdog fencing of every remote node.
 func TestLostNodeWithTerminateAttributeIsFenced(t *testing.T) {
 	for name, terminate := range map[string]func(*Cluster){
 		"transient": terminateUntilReboot,
 		"permanent": terminateForever,
+		"by rule":   terminateByRule,
+		"named set": terminateInSecondSet,
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := emptyN3(t)
