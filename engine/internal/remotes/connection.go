@@ -70,6 +70,7 @@ type connection struct {
 	checking     bool        // an effect.CheckManaged is outstanding
 	start        *agent.Call // the operation that made it
 	dismissed    bool        // the node may exit without being drained
+	offered      bool        // overdue, and left to other members; see handover
 	loss         lossPhase
 }
 
@@ -116,7 +117,7 @@ func (m *Machine) IsConnected(node string) bool { return m.connections[node].up 
 // Connected handles a node's report of its history.
 func (m *Machine) Connected(f cluster.Facts, in Up) effect.List {
 	isNew := !m.IsConnected(in.Node)
-	m.update(in.Node, func(c *connection) { c.up = true })
+	m.update(in.Node, func(c *connection) { c.up, c.offered = true, false })
 	return m.accept(f, report{up: &in, isNew: isNew})
 }
 
@@ -151,7 +152,7 @@ func (m *Machine) Synced(f cluster.Facts) (out effect.List) {
 
 // TakenOver forgets a connection that another member has made meanwhile.
 func (m *Machine) TakenOver(f cluster.Facts, node string) effect.List {
-	m.update(node, func(c *connection) { c.up, c.loss = false, notLost })
+	m.update(node, func(c *connection) { c.up, c.offered, c.loss = false, false, notLost })
 	return effect.List{effect.Executor{In: lrm.Forget{Rsc: node, Wall: f.Unix()}}}
 }
 
@@ -190,7 +191,7 @@ func (m *Machine) OperationBegins(op agent.Call) effect.List {
 		})
 	case "stop":
 		m.update(op.Rsc, func(c *connection) {
-			if c.up, c.dismissed = false, false; c.loss == stopping {
+			if c.up, c.dismissed, c.offered = false, false, false; c.loss == stopping {
 				c.loss = suspended
 			} else {
 				c.start, c.loss = nil, notLost

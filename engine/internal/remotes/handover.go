@@ -12,8 +12,9 @@ import (
 
 // A member that loses one of its networks stays a member, but may no longer reach its remote nodes.
 // Reporting their connections as failed would fence healthy nodes. It sets its own fail count for
-// them instead, so that the scheduler migrates them. If the next member cannot connect either, the
-// remote node is fenced as usual.
+// them instead, so that the scheduler migrates them. The DC may be waiting for a slow operation, so a
+// connection that is lost first is recorded as stopped, and is then started elsewhere. If the next
+// member cannot connect either, the remote node is fenced as usual.
 
 // linkFailureWindow is how long, beyond the tolerance, a link's failure explains that of a connection.
 const linkFailureWindow = 10 * time.Second
@@ -47,8 +48,13 @@ func (m *Machine) Overdue(f cluster.Facts, connection string, anyLinkUp bool) ef
 		return nil
 	}
 	h.connections = append(h.connections, connection)
+	m.setOffered(connection, f.Caps.RemoteLosses)
 	text := fmt.Sprintf("remote node %s is unreachable while link %d is down; moving its connection to another cluster node", connection, h.link)
 	return effect.List{effect.NewEvent(effect.Warning, "link", text, "node", connection, "link", h.link), ban(f, connection, true)}
+}
+
+func (m *Machine) setOffered(node string, offered bool) {
+	m.update(node, func(c *connection) { c.offered = offered })
 }
 
 // ban sets or deletes this node's fail count for the start of a connection.

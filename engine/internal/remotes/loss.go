@@ -19,7 +19,7 @@ import (
 // and when maintenance ends it is fenced only if it cannot be connected.
 //
 //	up ──► failed ── the failure is cleared ──► stopping ──► suspended ── the node answers ──► starting
-//	 └───────────────── in maintenance ────────────┘
+//	 └──────── in maintenance or a handover ───────┘
 //
 // The scheduler neither stops nor starts an unmanaged connection, so this member orders both itself.
 // Any start or stop by the DC ends the sequence.
@@ -50,6 +50,9 @@ func (m *Machine) Lost(f cluster.Facts, node, addr, reason string) (out effect.L
 			out.Add(effect.Submit{Update: replica.Update{Attributes: []replica.Attribute{left}}})
 		}
 		return append(out, m.suspend(f, node)...)
+	case c.up && c.start != nil && c.offered:
+		out.Add(effect.NewLog(effect.Warning, reason+"; another cluster node will try to connect", "node", node))
+		return append(out, m.suspend(f, node)...)
 	case c.up && c.start != nil:
 		m.update(node, func(c *connection) { c.loss = failed })
 		out = markLost(f, node)
@@ -64,6 +67,7 @@ func (m *Machine) Drop(f cluster.Facts, node string) effect.List {
 	if c := m.connections[node]; !c.up || c.start == nil || containerOf(*c.start) != "" {
 		return nil
 	}
+	m.setOffered(node, false)
 	out := effect.List{m.disconnect(node)}
 	return append(out, m.Lost(f, node, "", "disconnected, so that its watchdog fences the node")...)
 }
