@@ -33,6 +33,7 @@ func (m *Machine) LinkChanged(f cluster.Facts, link int, up bool) (out effect.Li
 		h.link, h.failedAt = link, f.Now
 	case link == h.link:
 		for _, connection := range h.connections {
+			m.setOffered(connection, false)
 			out.Add(ban(f, connection, false))
 		}
 		*h = handover{}

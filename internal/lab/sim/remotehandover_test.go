@@ -145,3 +145,21 @@ func TestHandoverDuringAStop(t *testing.T) {
 		}
 	}
 }
+
+// The link returns just before the connection would be lost. The next loss is an ordinary failure.
+func TestAbandonedHandoverDoesNotDelayALaterFencing(t *testing.T) {
+	forEachHandoverRig(t, "busy=n1", func(r handoverRig) {
+		since := r.Now
+		r.startSlowly("slow", "n1")
+		repair := r.cutHolder()
+		r.Run(r.Now + 11500*time.Millisecond)
+		repair()
+		r.wantUndisturbed("n2", since)
+		since = r.Now
+		r.Inject(Fault{Kind: Dead, Node: "far"})
+		r.wantFencedOnce(since)
+		if delay := r.Fencings(since)[0].At - since; delay > testTolerance+6*time.Second {
+			r.t.Errorf("fenced after %v", delay)
+		}
+	})
+}
