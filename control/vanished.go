@@ -70,7 +70,7 @@ func vanished(root *cib.Elem) []replica.Attribute {
 }
 
 // maskTerminate overrides the terminate attribute of nodes that have vanished. The scheduler, as
-// Pacemaker's, takes such a node for fenced already, although it may only be cut off.
+// Pacemaker's does, assumes that such a node has been fenced, although it may only be partitioned.
 func maskTerminate(root *cib.Elem) []replica.Attribute {
 	var out []replica.Attribute
 	for ns := range root.Child("status").Named("node_state") {
