@@ -213,6 +213,20 @@ func (u *serviceUser) checkCeilometer(t *testing.T, nodes []string, earlierImage
 	}
 }
 
+// warmUp sends one request per node, in sequence, to fill the token caches. Otherwise all clients
+// start by asking Keystone at once. On a small host those validations can time out before any is
+// cached, and their retries sustain the overload.
+func (u *serviceUser) warmUp(t *testing.T, client string, ask func(context.Context) error) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(u.ctx, 2*time.Minute)
+	defer cancel()
+	for range u.Nodes() {
+		if err := ask(ctx); err != nil {
+			t.Fatalf("%s, before the fault: %v", client, err)
+		}
+	}
+}
+
 // measure runs a fault under the requests of all clients, and prints the longest interruptions.
 func (u *serviceUser) measure(t *testing.T, fault func()) {
 	get := func(port uint16, path string) func(context.Context) error {
@@ -231,6 +245,9 @@ func (u *serviceUser) measure(t *testing.T, fault func()) {
 		{name: "Glance image list", step: time.Second, limit: 10 * time.Second, ask: get(glanceAPI, "/v2/images?limit=1")},
 		// An upload sends notifications, so it waits for RabbitMQ to recover.
 		{name: "Glance upload", step: 6 * time.Second, limit: time.Minute, ask: func(ctx context.Context) error { _, err := u.storeImage(ctx); return err }},
+	}
+	for _, c := range clients {
+		u.warmUp(t, c.name, c.ask)
 	}
 	begin := time.Now()
 	for i, c := range clients {
