@@ -83,7 +83,11 @@ func openBareNodes(t *testing.T, name string, nodes int) *rig {
 	options := playground.Options{Nodes: nodes, Plain: true, Systemd: true, Engine: "ring"}
 	g := &rig{Room: openIn(t, *dir+"-"+name, options), ctx: t.Context()}
 	for _, n := range g.Nodes() {
-		// The playground installs the unit only together with a cluster.
+		// The playground installs the unit only together with a cluster. Its own start request may
+		// still be pending, and would cancel a stop by systemctl.
+		if err := g.StopDaemon(n); err != nil {
+			t.Fatal(err)
+		}
 		g.sh(t, n, "systemctl disable --now mainstay && rm -r /etc/mainstay /var/lib/mainstay")
 	}
 	return g
