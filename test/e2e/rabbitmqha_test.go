@@ -37,6 +37,13 @@ case "$*" in *wait*) set -- "$@" --timeout 600 ;; esac
 exec /usr/sbin/rabbitmqctl "$@"
 `
 
+// serialCtl lets one broker at a time join or start. The agent has all replicas join at once, and
+// RabbitMQ can then fail to merge its schema, with or without a cluster manager.
+const serialCtl = `#!/bin/sh
+case "$1" in join_cluster | start_app) exec flock --close /srv/san /usr/local/sbin/patient-ctl "$@" ;; esac
+exec /usr/local/sbin/patient-ctl "$@"
+`
+
 // startAMQPClient runs testdata/amqp_client.py outside the cluster.
 func startAMQPClient(ctx context.Context, t *testing.T, g *rig, action string, prepare func(*exec.Cmd)) *exec.Cmd {
 	t.Helper()
@@ -58,11 +65,13 @@ func TestRabbitMQServerHA(t *testing.T) {
 		g.put(t, n, "/etc/rabbitmq/rabbitmq.conf", rabbitSettings)
 		g.put(t, n, "/etc/rabbitmq/rabbitmq-env.conf", rabbitEnvironment)
 		g.put(t, n, "/usr/local/sbin/patient-ctl", patientCtl)
-		g.sh(t, n, "chmod +x /usr/local/sbin/patient-ctl")
+		g.put(t, n, "/usr/local/sbin/serial-ctl", serialCtl)
+		g.sh(t, n, "chmod +x /usr/local/sbin/patient-ctl /usr/local/sbin/serial-ctl")
 	}
 	// One monitor of this agent takes several seconds of processor time.
 	g.loadExample(t, "rabbitmq-ha.crm", `timeout="360"`, `timeout="1500"`, `timeout="180"`, `timeout="900"`, `timeout="120"`, `timeout="900"`,
-		`interval="57"`, `interval="570"`, `interval="60"`, `interval="600"`, "params erlang", "params ctl=/usr/local/sbin/patient-ctl erlang")
+		`interval="57"`, `interval="570"`, `interval="60"`, `interval="600"`,
+		"params erlang", "params ctl=/usr/local/sbin/serial-ctl erlang")
 
 	log, err := os.Create(filepath.Join(t.TempDir(), "confirmed"))
 	if err != nil {
