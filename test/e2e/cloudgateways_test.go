@@ -42,8 +42,12 @@ func TestDrainGateways(t *testing.T) {
 		places = `for p in port group alone; do ovn-sbctl get Chassis "$(ovn-sbctl --bare --columns=chassis find Port_Binding logical_port=cr-lrp-$p)" name 2>&1; done | xargs`
 		rows   = `for t in Gateway_Chassis HA_Chassis; do ovn-nbctl --bare --columns=priority find $t chassis_name=chassis1; done | grep . | sort | xargs`
 		saved  = `for t in Logical_Router_Port HA_Chassis_Group; do ovn-nbctl --bare --columns=external_ids list $t; done | xargs echo saved:`
-		home   = "chassis1 chassis1 chassis1"
+		bfd    = `for n in 1 2 3; do ovs-vsctl --db=unix:/run/gateways/gw$n/db.sock --bare --columns=name \
+  find Interface bfd_status:state=up; done | grep -c . || true`
+		home = "chassis1 chassis1 chassis1"
 	)
+	// A chassis ignores the ranks of those that BFD has not reached yet.
+	g.says(t, 2*time.Minute, "node1", "6", bfd)
 	g.says(t, 2*time.Minute, "node1", home, places)
 	if got := fmt.Sprint(perform(procedure.Assess, "gateways", true).Warnings); !strings.Contains(got, "no other chassis can take over lrp-alone from gw1") {
 		t.Errorf("warnings: %s", got)
