@@ -22,12 +22,14 @@ import (
 // GOMAXPROCS processors, and a garbage collection would stop the event loop until it runs again.
 // So while there are such threads, the process has spare processors and automatic collection is
 // off. Whatever stops the world goes through withRaised, which lends them the daemon's priority.
+// See collectGarbage for the one exception to the spare processors.
 //
 // The event loop must not call its methods.
 type Runner struct {
 	log     *slog.Logger
 	warned  sync.Once
 	queries chan struct{} // one element for each running query
+	collect func()        // runtime.GC, except in tests
 
 	mu        sync.Mutex
 	priority  linux.Priority // of the daemon
@@ -44,12 +46,13 @@ const (
 	spareProcs     = 2 // for the event loop, and for an agent that is being started
 	maxQueries     = 4
 	heapCheckEvery = 20 * time.Millisecond
+	markCheckEvery = 2 * time.Millisecond
 	minGarbage     = 32 << 20 // bytes that are worth a collection
 )
 
 // NewRunner returns a Runner. A process needs only one.
 func NewRunner(log *slog.Logger) *Runner {
-	return &Runner{log: log, queries: make(chan struct{}, maxQueries)}
+	return &Runner{log: log, queries: make(chan struct{}, maxQueries), collect: runtime.GC}
 }
 
 // Run calls work on this goroutine, at ordinary priority. A nil Runner just calls it.
@@ -105,7 +108,7 @@ func (b *Runner) collectUntil(done <-chan struct{}) {
 	for {
 		b.withRaised(func() { // readHeap spins until no thread is updating the statistics
 			if h := readHeap(); h.objects > h.live+max(h.live/2, minGarbage) {
-				runtime.GC()
+				b.collectGarbage()
 			}
 		})
 		select {
@@ -114,6 +117,26 @@ func (b *Runner) collectUntil(done <-chan struct{}) {
 		case <-tick.C:
 		}
 	}
+}
+
+// collectGarbage runs a collection, without the spare processors while it marks.
+//
+// To scan a running goroutine, the collector spins until it yields. The goroutine may be waiting for
+// something at ordinary priority: a child of vfork(2), or its own thread if that is new. With no more
+// processors than CPUs, the processor that it holds leaves a CPU free for that. Otherwise both would
+// wait until the kernel throttles real-time work.
+//
+// Sweeping needs the spare processors, because it yields to the computation after each span.
+func (b *Runner) collectGarbage() {
+	all := runtime.GOMAXPROCS(min(b.procs, runtime.NumCPU()))
+	before := readHeap().collections
+	var collection sync.WaitGroup
+	collection.Go(b.collect)
+	for readHeap().collections == before {
+		time.Sleep(markCheckEvery)
+	}
+	runtime.GOMAXPROCS(all)
+	collection.Wait()
 }
 
 // withRaised calls do while the background threads have the daemon's priority.

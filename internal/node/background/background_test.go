@@ -14,7 +14,7 @@ func TestBackgroundSparesTheLoop(t *testing.T) {
 		metrics.Read(s)
 		return int64(s[0].Value.Uint64())
 	}
-	b, before := &Runner{log: slog.Default()}, gcPercent()
+	b, before := NewRunner(slog.Default()), gcPercent()
 	b.Run(func() {
 		second := make(chan struct{})
 		go func() {
@@ -30,4 +30,25 @@ func TestBackgroundSparesTheLoop(t *testing.T) {
 	if runtime.GOMAXPROCS(0) != 1 || gcPercent() != before {
 		t.Errorf("afterwards: GOMAXPROCS %d, GOGC %d", runtime.GOMAXPROCS(0), gcPercent())
 	}
+}
+
+func TestCollectionLacksSpareProcessorsOnlyWhileMarking(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	runtime.GC()
+	b, marking := NewRunner(slog.Default()), make(chan int, 1)
+	b.collect = func() {
+		procs := runtime.GOMAXPROCS(0)
+		runtime.GC()
+		// The real function can still be sweeping here, which needs the spare processors.
+		for runtime.GOMAXPROCS(0) <= spareProcs {
+			runtime.Gosched()
+		}
+		marking <- procs
+	}
+	b.Run(func() {
+		runtime.KeepAlive(make([]byte, 2*minGarbage))
+		if procs := <-marking; procs != 1 {
+			t.Errorf("GOMAXPROCS is %d while the collector marks, want 1", procs)
+		}
+	})
 }

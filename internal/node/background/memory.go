@@ -27,13 +27,17 @@ type heap struct {
 	objects   uint64 // live or not
 	held      uint64 // of the machine's memory
 	allocated uint64 // ever
+
+	collections uint64 // how many have finished marking
 }
 
 func readHeap() heap {
 	s := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"},
-		{Name: "/memory/classes/heap/objects:bytes"}, {Name: "/memory/classes/heap/free:bytes"}}
+		{Name: "/memory/classes/heap/objects:bytes"}, {Name: "/memory/classes/heap/free:bytes"},
+		{Name: "/gc/cycles/total:gc-cycles"}}
 	metrics.Read(s)
-	return heap{live: s[0].Value.Uint64(), allocated: s[1].Value.Uint64(), objects: s[2].Value.Uint64(), held: s[2].Value.Uint64() + s[3].Value.Uint64()}
+	return heap{live: s[0].Value.Uint64(), allocated: s[1].Value.Uint64(), objects: s[2].Value.Uint64(),
+		held: s[2].Value.Uint64() + s[3].Value.Uint64(), collections: s[4].Value.Uint64()}
 }
 
 // wasteful tells whether the heap is much larger than needed, while little was allocated since an earlier look.
