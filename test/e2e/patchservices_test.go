@@ -144,8 +144,9 @@ func startPatchedMariaDB(t *testing.T, g *rig) patchedService {
 	for _, n := range g.Nodes() {
 		prepareMariaDB(t, g, n)
 	}
-	g.load(t, strings.Replace(source(t, "examples/mariadb-replication.crm"),
-		"node1 node2 node3", strings.Join(g.Nodes(), " "), 1))
+	g.load(t, strings.NewReplacer("node1 node2 node3", strings.Join(g.Nodes(), " "),
+		`clone-max="3"`, fmt.Sprintf("clone-max=%d", len(g.Nodes())),
+	).Replace(source(t, "examples/mariadb-replication.crm")))
 	writer, err := g.StartWriter(netip.MustParseAddrPort("10.107.2.242:3306"), patchClientPace)
 	if err != nil {
 		t.Fatal(err)
